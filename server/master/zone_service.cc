@@ -77,7 +77,7 @@ void ZoneService::Submit(ns::Command command, const RpcCall& call, NodeClient::D
       [this, reencrypts,
        shared = std::make_shared<NodeClient::Done>(std::move(done))](const auto& reply) {
         (*shared)(reply);
-        // As in HDFS, a small zone is done before its operator asks.
+        // As in HDFS, the work begins at once.
         if (reencrypts) RunReencryptors();
       });
 }

@@ -5,6 +5,7 @@
 
 import contextlib
 import itertools
+import os
 import signal
 import threading
 from subprocess import PIPE
@@ -50,7 +51,10 @@ def suspended(command, statement):
             expect(b"main[1]")
             debugger.stdin.write(b"stop at nameraft.migrate.Cutover:%d\ncont\n" % line)
             expect(b"line=%d" % line)
-            yield resume
+            try:
+                yield resume
+            finally:
+                tool.kill()  # Or the end of the debugger would resume it.
 
 
 @pytest.fixture
@@ -113,9 +117,10 @@ def test_a_cutover_needs_the_store(check, cluster, race):
     check.succeeds("a repeat", run(*cutover))
 
 
-def test_a_heartbeat_does_not_prove_a_data_server(check, cluster, race):
+@pytest.mark.parametrize("fault", [signal.SIGKILL, signal.SIGSTOP])
+def test_a_heartbeat_does_not_prove_a_data_server(check, cluster, race, fault):
     with suspended(race.on("a", "cutover --force --timeout 5"), "long began =") as after_prompt:
-        cluster("kill-data", 1)
+        os.kill(cluster.files.daemon("data-1", []).pid, fault)
         check.that("the cutover fails", after_prompt() == 1 and race.frozen() == 0)
 
 
@@ -125,8 +130,22 @@ def test_an_unconfirmed_owner_leaves_shared_things_alone(check, work, cluster, r
     with store_outage(cluster):
         check.prints("--cancel", "stays in safe mode", run(*race.on("a", "cutover --cancel --timeout 5")))
         check.that("a successor may have frozen the source", race.frozen() == 2)
-        check.succeeds("abort", run(*race.on("a", "abort --force")))
+        check.succeeds("abort", run(*race.on("a", "abort --force --timeout 5")))
         check.that("production may use the work directory", any(work.glob("a/*/owner")))
+
+
+@pytest.mark.parametrize("statement", ["refuseAny(copyBacklog", FINISH])
+def test_a_stalled_cutover_leaves_a_later_safe_mode_alone(check, cluster, race, statement):
+    with suspended(race.on("a", "cutover --force --timeout 5"), statement) as resume, store_outage(cluster):
+        for line in "-safemode leave", "-rollEdits", "-safemode enter":  # As for a successor's cutover.
+            race.hdfs.tool("DFSAdmin", *line.split()).must()
+        check.that("the source stays frozen", resume() == 1 and race.frozen() == 2)
+
+
+def test_a_cutover_skips_a_hung_standby(check, race):
+    race.hdfs.daemons["b"].child.send_signal(signal.SIGSTOP)
+    result = run(*race.on("a", "cutover --force -D dfs.ha.namenodes.old=b,a -D dfs.client.failover.random.order=false"))
+    check.that("it warns, and succeeds", "does not answer" in result.text and result.ok)
 
 
 def test_a_cutover_waits_out_both_sides(check, superuser, cluster, new_hdfs, new_migration):

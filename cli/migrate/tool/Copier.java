@@ -84,10 +84,9 @@ final class Copier {
     try (DFSInputStream in = fromSource(() -> source.open(Source.pathOf(block.file())))) {
       DFSOutputStream out = masters.stage(staging, block.bytes());
       try {
-        long crc;
-        try (out) {
-          crc = transfer(in, block, out);
-        }
+        // With try-with-resources, a close that repeats the exception of a write would hide it.
+        long crc = transfer(in, block, out);
+        out.close();
         fromSource(() -> confirm(path, block));
         masters.step(
             Masters.Step.ADOPT,
@@ -100,6 +99,7 @@ final class Copier {
             crc,
             Time.monotonicNow() - began);
       } catch (IOException e) {
+        IOUtils.closeStream(out);
         masters.client.delete(staging, false);
         throw e;
       }

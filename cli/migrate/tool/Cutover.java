@@ -37,6 +37,7 @@ final class Cutover {
   private final Set<Long> leftOut = new TreeSet<>();
   private long attempt;
   private boolean froze; // this command has put the source into safe mode
+  private long frozenAt; // the source's txid then
 
   Cutover(Configuration conf, Masters masters, File work) throws IOException {
     this.conf = conf;
@@ -133,30 +134,33 @@ final class Cutover {
     Status status = masters.status();
     if (status.phase == Status.Phase.FOLLOWING && !froze) {
       Main.say("there is no cutover to cancel");
-      if (!source.inSafeMode()) return true;
-    } else if (status.phase != Status.Phase.CUTTING_OVER || mayThaw()) {
-      thaw();
-      fence(masters, work, attempt, Claim.RELEASE);
-      Main.say("the cutover is canceled, and %s accepts writes", source.uri);
-      return true;
-    } else {
-      fence(masters, work, status.attempt, Claim.RELEASE);
-      Main.say("the cutover is canceled");
+      return !warnIfFrozen();
     }
-    Main.warn(FOREIGN_SAFE_MODE, source.uri);
-    return false;
+    boolean needsProof = status.phase != Status.Phase.DONE && mayBeForeignFreeze();
+    try {
+      if (needsProof) masters.checkStore();
+    } catch (IOException e) {
+      fence(masters, work, status.attempt, Claim.RELEASE);
+      Main.warn("the cutover is canceled, but: %s", Main.describe(e));
+      return !warnIfFrozen();
+    }
+    thaw();
+    fence(masters, work, attempt, Claim.RELEASE);
+    Main.say("the cutover is canceled, and %s accepts writes", source.uri);
+    return true;
   }
 
-  /** A safe mode from before this command may be that of a successor's finished cutover. */
-  private boolean mayThaw() throws IOException {
-    if (froze || !source.inSafeMode()) return true;
-    try {
-      masters.checkStore();
-      return true;
-    } catch (IOException e) {
-      Main.warn("%s", Main.describe(e));
-      return false;
-    }
+  /**
+   * A successor may have finished the migration meanwhile. Its cutover would have rolled the log.
+   */
+  private boolean mayBeForeignFreeze() throws IOException {
+    return source.inSafeMode() && !(froze && source.txid() == frozenAt);
+  }
+
+  private boolean warnIfFrozen() throws IOException {
+    boolean frozen = source.inSafeMode();
+    if (frozen) Main.warn(FOREIGN_SAFE_MODE, source.uri);
+    return frozen;
   }
 
   /** Does all that needs no pause, and finds what would make the cutover fail. */
@@ -218,7 +222,8 @@ final class Cutover {
         Status status = masters.status();
         switch (status.phase) {
           case NONE, ABORTING -> {
-            if (froze) source.setSafeMode(false);
+            if (mayBeForeignFreeze()) Main.warn(FOREIGN_SAFE_MODE, source.uri);
+            else if (froze) source.setSafeMode(false);
           }
           case DONE -> {
             if (status.attempt == attempt) return; // only the answer was lost
@@ -228,7 +233,7 @@ final class Cutover {
       } catch (IOException e) {
         Main.warn(
             "%s may be in safe mode. Do not end that with dfsadmin: repeat this command, or add"
-                + " --cancel (%s)",
+                + " --cancel, at the cluster that owns the block store (%s)",
             source.uri, Main.describe(e));
       }
       throw failure;
@@ -240,6 +245,7 @@ final class Cutover {
     for (int round = 0; round < FREEZES; round++) {
       if (round > 0 && masters.status().attempt != attempt)
         throw new Refusal("this cutover was abandoned");
+      if (round > 0 && mayBeForeignFreeze()) masters.checkStore();
       thaw();
       log.catchUp(masters);
       closeFiles();
@@ -248,8 +254,9 @@ final class Cutover {
       log.roll(after);
       froze = true;
       source.setSafeMode(true);
+      frozenAt = source.txid();
       long txid = log.read(after, masters::replay) + 1;
-      if (source.txid() != txid || !openFiles().isEmpty()) continue;
+      if (frozenAt != txid || !openFiles().isEmpty()) continue;
       refuseAny(copyBacklog().values());
       // A failover begins a segment even in safe mode.
       boolean unchanged = source.txid() == txid;

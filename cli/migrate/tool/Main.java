@@ -46,6 +46,8 @@ public final class Main {
     int code = 1;
     try {
       Configuration conf = new HdfsConfiguration();
+      // All connections of a process share this setting.
+      conf.setInt("ipc.client.connect.timeout", Source.STANDBY_TIMEOUT_MILLIS);
       Arrays.stream(arguments)
           .skip(1)
           .map(pair -> pair.split("=", 2))

@@ -7,6 +7,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.hdfs.DFSClient;
@@ -31,6 +34,7 @@ import org.apache.hadoop.thirdparty.protobuf.UnknownFieldSet;
 import org.apache.hadoop.util.Time;
 import org.apache.hadoop.util.functional.CallableRaisingIOE;
 import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
+import org.apache.hadoop.util.functional.FutureIO;
 
 /** The client of the NameRaft cluster. It follows failovers, and is thread-safe. */
 final class Masters {
@@ -167,10 +171,7 @@ final class Masters {
   Status page(long after, int limit) throws IOException {
     Status status =
         new Status(
-            call(
-                    Protocol::getMigration,
-                    ByteString.copyFrom(new Wire(after, limit).bytes()),
-                    timeoutMillis)
+            call(Protocol::getMigration, ByteString.copyFrom(new Wire(after, limit).bytes()))
                 .newCodedInput());
     if (id == 0) id = status.id;
     if (id != status.id && status.id != 0) throw new Refusal("the migration was aborted");
@@ -190,27 +191,34 @@ final class Masters {
     } while (after != 0);
   }
 
-  /** Fails unless, within the timeout, the cluster owns its block store and can write to it. */
+  /** Fails unless the cluster owns its block store, and can write to it. */
   void checkStore() throws IOException {
-
+    checkStoreOwner();
+    // That answer rests on a heartbeat, whose sender may have died since.
     retry(
         () -> {
-          checkStoreOwner();
-          // That answer rests on a heartbeat, whose sender may have died since.
-          String probe = newStagingPath();
-          try (OutputStream out = stage(probe, 1)) {
-            out.write(0);
-          } finally {
-            client.delete(probe, false);
+          // Hadoop's client would wait for a hung data server much longer.
+          var probe = new FutureTask<>(this::writeProbe);
+          new Thread(probe).start();
+          try {
+            return FutureIO.awaitFuture(probe, timeoutMillis, TimeUnit.MILLISECONDS);
+          } catch (TimeoutException e) {
+            throw new Refusal("a write to NameRaft's block store hangs: see 'nameraft status'");
           }
-          return null;
         });
   }
 
-  /** Fails unless a data server has reported that the cluster owns its store. Does not wait. */
+  /** Fails unless a data server reports, within the timeout, that the cluster owns its store. */
   void checkStoreOwner() throws IOException {
-    status(); // finds the leader
-    call(Protocol::checkStoreOwner, ByteString.EMPTY, 0);
+    call(Protocol::checkStoreOwner, ByteString.EMPTY);
+  }
+
+  /** The file goes with the staging directory. */
+  private Void writeProbe() throws IOException {
+    try (OutputStream out = stage(newStagingPath(), 1)) {
+      out.write(0);
+    }
+    return null;
   }
 
   /** Creates a staging file whose first block has room for so many bytes. */
@@ -224,14 +232,19 @@ final class Masters {
     return Edit.RAW + STAGING + "/" + UUID.randomUUID();
   }
 
-  /** Repeats a task until the timeout, since Hadoop's client does not wait for a data server. */
+  /**
+   * Repeats a write until the timeout has passed since its first failure, because Hadoop's client
+   * does not wait for a data server.
+   */
   <T> T retry(CallableRaisingIOE<T> task) throws IOException {
-    for (long deadline = Time.monotonicNow() + timeoutMillis; ; Main.sleep(200)) {
+    for (long deadline = Long.MAX_VALUE; ; Main.sleep(200)) {
       try {
         return task.apply();
       } catch (Refusal e) {
         throw e;
       } catch (IOException e) {
+        if (!client.exists(STAGING)) throw new Refusal("another command has ended the migration");
+        deadline = Math.min(deadline, Time.monotonicNow() + timeoutMillis);
         if (Time.monotonicNow() > deadline)
           throw new IOException("cannot write to NameRaft's block store: " + describe(e));
         Main.progress("waiting: %s", describe(e));
@@ -260,8 +273,7 @@ final class Masters {
     call(
         Protocol::migrate,
         ByteString.copyFrom(new Wire(step, id, VERSION).bytes())
-            .concat(ByteString.copyFrom(arguments)),
-        timeoutMillis);
+            .concat(ByteString.copyFrom(arguments)));
   }
 
   /** With the tool's HADOOP_CONF_DIR, the masters' advice would end the source's safe mode. */
@@ -272,9 +284,9 @@ final class Masters {
             "dfsadmin -fs hdfs://" + addresses().split(",")[leader] + " -safemode");
   }
 
-  private ByteString call(Method method, ByteString bytes, long waitMillis) throws IOException {
+  private ByteString call(Method method, ByteString bytes) throws IOException {
     BytesValue request = BytesValue.of(bytes);
-    long deadline = Time.monotonicNow() + waitMillis;
+    long deadline = Time.monotonicNow() + timeoutMillis;
     for (int at = leader, tries = 1; ; tries++) {
       try {
         BytesValue response = method.invoke(links.get(at).migration(), null, request);

@@ -6,8 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.DFSClient;
@@ -26,7 +28,7 @@ import org.apache.hadoop.security.UserGroupInformation;
 
 /** The NameNodes of the HDFS that is migrated. */
 final class Source {
-  private static final int STANDBY_TIMEOUT_MILLIS = 3000; // writers are waiting
+  static final int STANDBY_TIMEOUT_MILLIS = 3000; // writers are waiting
 
   final URI uri;
   final Configuration conf;
@@ -48,6 +50,7 @@ final class Source {
     if (site.getResource("hdfs-site.xml") == null)
       Main.warn("HADOOP_CONF_DIR is not set, or has no hdfs-site.xml");
     conf = configure(uri, site);
+    if (isHa()) askSilentNameNodesLast();
     client = new DFSClient(uri, conf);
     nameNodes =
         isHa()
@@ -55,6 +58,22 @@ final class Source {
             : List.of(DFSUtilClient.getNNAddress(uri));
     active = NameNodeProxies.createProxy(conf, uri, NamenodeProtocol.class).getProxy();
     info = active.versionRequest();
+  }
+
+  /** Hadoop gives the calls of NamenodeProtocol no timeout, so a hung standby would block them. */
+  private void askSilentNameNodesLast() {
+    String service = uri.getHost();
+    Deque<String> order = new ArrayDeque<>();
+    for (var node : DFSUtilClient.getHaNnRpcAddresses(conf).get(service).entrySet()) {
+      try {
+        tell(node.getValue(), SafeModeAction.SAFEMODE_GET);
+        order.addFirst(node.getKey());
+      } catch (IOException e) {
+        order.addLast(node.getKey());
+      }
+    }
+    conf.set("dfs.ha.namenodes." + service, String.join(",", order));
+    conf.setBoolean("dfs.client.failover.random.order." + service, false);
   }
 
   /** Connects to the source of a migration that has begun. */
@@ -134,25 +153,25 @@ final class Source {
   }
 
   private List<InetSocketAddress> tellEach(SafeModeAction action, String advice) {
-    Configuration impatient = withoutRetries(conf);
-    impatient.setInt("ipc.client.rpc-timeout.ms", STANDBY_TIMEOUT_MILLIS);
     List<InetSocketAddress> outside = new ArrayList<>();
     for (InetSocketAddress address : nameNodes) {
       try {
-        ClientProtocol node =
-            NameNodeProxies.createNonHAProxy(
-                    impatient,
-                    address,
-                    ClientProtocol.class,
-                    UserGroupInformation.getCurrentUser(),
-                    false)
-                .getProxy();
-        if (!node.setSafeMode(action, false)) outside.add(address);
+        if (!tell(address, action)) outside.add(address);
       } catch (IOException e) {
         Main.warn("the NameNode %s does not answer. %s (%s)", address, advice, Main.describe(e));
       }
     }
     return outside;
+  }
+
+  /** Returns whether this NameNode is in safe mode afterwards. */
+  private boolean tell(InetSocketAddress address, SafeModeAction action) throws IOException {
+    Configuration impatient = withoutRetries(conf);
+    impatient.setInt("ipc.client.rpc-timeout.ms", STANDBY_TIMEOUT_MILLIS);
+    return NameNodeProxies.createNonHAProxy(
+            impatient, address, ClientProtocol.class, UserGroupInformation.getCurrentUser(), false)
+        .getProxy()
+        .setSafeMode(action, false);
   }
 
   /** Returns the URL of a download at each NameNode. */
