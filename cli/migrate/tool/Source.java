@@ -6,10 +6,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.DFSClient;
@@ -63,15 +61,16 @@ final class Source {
   /** Hadoop gives the calls of NamenodeProtocol no timeout, so a hung standby would block them. */
   private void askSilentNameNodesLast() {
     String service = uri.getHost();
-    Deque<String> order = new ArrayDeque<>();
+    List<String> order = new ArrayList<>(), silent = new ArrayList<>();
     for (var node : DFSUtilClient.getHaNnRpcAddresses(conf).get(service).entrySet()) {
       try {
         tell(node.getValue(), SafeModeAction.SAFEMODE_GET);
-        order.addFirst(node.getKey());
+        order.add(node.getKey());
       } catch (IOException e) {
-        order.addLast(node.getKey());
+        silent.add(node.getKey());
       }
     }
+    order.addAll(silent);
     conf.set("dfs.ha.namenodes." + service, String.join(",", order));
     conf.setBoolean("dfs.client.failover.random.order." + service, false);
   }
