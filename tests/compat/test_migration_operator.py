@@ -108,7 +108,7 @@ def test_a_cutover_needs_the_store(check, cluster, race):
     cutover = race.on("a", "cutover --force --timeout 10")
     with store_outage(cluster):
         check.prints("cutover", "owns its block store", result := run(*cutover))
-    check.that("it fails", not result.ok)
+    check.that("the source stays writable", not result.ok and race.frozen() == 0)
     with suspended(cutover, "long began =") as after_prompt, store_outage(cluster):
         check.that("an outage since the prompt", after_prompt() == 1)
     check.prints("the writer keeps its lease", "/open", race.hdfs.tool("DFSAdmin", "-listOpenFiles"))
