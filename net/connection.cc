@@ -97,16 +97,17 @@ void Connection::UpdateInterest() {
   loop_->Modify(fd_.get(), wanted);
 }
 
-void Connection::Close() {
+void Connection::Close() { Detach(); }
+
+os::UniqueFd Connection::Detach() {
   if (flush_scheduled_) {
     loop_->CancelFlush(this);
     flush_scheduled_ = false;
   }
-  if (!open()) return;
-  if (started_) loop_->Remove(fd_.get());
-  fd_.Reset();
+  if (open() && started_) loop_->Remove(fd_.get());
   output_.clear();
   output_bytes_ = 0;
+  return std::exchange(fd_, {});
 }
 
 void Connection::CloseAfterFlush() {
@@ -226,7 +227,10 @@ void Connection::Write() {
     }
   }
   if (!open()) return;
-  if (close_after_flush_) return Fail(absl::OkStatus());
+  if (close_after_flush_) {
+    loop_->CloseGracefully(Detach());
+    return owner_->OnClosed(*this, absl::OkStatus());
+  }
   if (had_output) owner_->OnDrained(*this);
 }
 

@@ -62,7 +62,8 @@ class Connection : public Pollable, public Flushable {
 
   // Closes at once and drops queued bytes. The owner is not called.
   void Close();
-  // Sends what is queued, then closes and calls OnClosed(OK). Reads nothing more.
+  // Sends what is queued, then closes gracefully and calls OnClosed(OK). OnBytes is not called
+  // again.
   void CloseAfterFlush();
 
   bool open() const { return fd_.valid(); }
@@ -90,6 +91,8 @@ class Connection : public Pollable, public Flushable {
     std::string_view view() const { return shared.empty() ? std::string_view(own) : shared.view(); }
   };
 
+  // Closes the connection, except for its socket, which it returns.
+  os::UniqueFd Detach();
   void UpdateInterest();
   // Counts `bytes` more in output_.
   void Queued(size_t bytes);

@@ -150,6 +150,37 @@ TEST_F(ConnectionTest, CloseAfterFlushSendsEverythingFirst) {
   EXPECT_EQ(owner_.closed, 1);
 }
 
+TEST_F(ConnectionTest, CloseAfterFlushLetsThePeerFinishItsRequests) {
+  const auto send_request = [&] { return send(other_.get(), "request", 7, MSG_NOSIGNAL) == 7; };
+  connection_->Send("refused");
+  connection_->CloseAfterFlush();
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_TRUE(send_request());
+    loop_->RunOnce(0);
+  }
+  EXPECT_EQ(owner_.closed, 1);
+  EXPECT_EQ(owner_.received, "");
+  EXPECT_EQ(ReadOther(), "refused");
+  // But not for ever.
+  while (send_request()) {
+    loop_->RunOnce(0);
+    loop_->RunOnce(100 * kMillisecond);
+  }
+}
+
+TEST_F(ConnectionTest, OnlySoManySocketsLinger) {
+  connection_->CloseAfterFlush();
+  loop_->RunOnce(0);
+  for (size_t i = 0; i < EventLoop::kMostLingering; ++i) {
+    EXPECT_EQ(send(other_.get(), "x", 1, MSG_NOSIGNAL), 1);
+    int fds[2];
+    ASSERT_EQ(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
+    close(fds[1]);
+    loop_->CloseGracefully(os::UniqueFd(fds[0]));
+  }
+  EXPECT_EQ(send(other_.get(), "x", 1, MSG_NOSIGNAL), -1);
+}
+
 TEST_F(ConnectionTest, CloseAfterFlushWithNothingToSendIsNotReportedFromInside) {
   connection_->CloseAfterFlush();
   EXPECT_EQ(owner_.closed, 0);

@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
+#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "net/socket.h"
 
 namespace jfs::net {
 namespace {
@@ -66,6 +68,24 @@ class EventLoop::Signals : public Pollable {
  private:
   const int fd_;
   const std::function<void(int)> task_;
+};
+
+class EventLoop::Lingering : public Pollable {
+ public:
+  Lingering(EventLoop* loop, os::UniqueFd socket) : loop_(loop), socket_(std::move(socket)) {}
+  // Returns the timer that ends the wait.
+  TimerId StartTimer() {
+    return timeout_ = loop_->After(kLingerTimeout, [this] { loop_->EndLingering(timeout_); });
+  }
+  void OnReady(uint32_t) override {
+    if (DiscardInput(fd())) loop_->EndLingering(timeout_);
+  }
+  int fd() const { return socket_.get(); }
+
+ private:
+  EventLoop* const loop_;
+  const os::UniqueFd socket_;
+  TimerId timeout_;
 };
 
 absl::StatusOr<std::unique_ptr<EventLoop>> EventLoop::Create() {
@@ -159,6 +179,21 @@ void EventLoop::CancelFlush(Flushable* flushable) {
 }
 
 void EventLoop::Dispose(std::shared_ptr<void> object) { disposed_.push_back(std::move(object)); }
+
+void EventLoop::CloseGracefully(os::UniqueFd socket) {
+  shutdown(socket.get(), SHUT_WR);
+  auto lingering = std::make_unique<Lingering>(this, std::move(socket));
+  if (!Add(lingering->fd(), EPOLLIN, lingering.get()).ok()) return;
+  if (lingering_.size() == kMostLingering) EndLingering(lingering_.begin()->first);
+  const TimerId timeout = lingering->StartTimer();
+  lingering_.emplace(timeout, std::move(lingering));
+}
+
+void EventLoop::EndLingering(TimerId timeout) {
+  Cancel(timeout);
+  Remove(lingering_.at(timeout)->fd());
+  lingering_.erase(timeout);
+}
 
 absl::Status EventLoop::HandleSignals(const std::vector<int>& signals,
                                       std::function<void(int)> task) {

@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
+#include "os/unique_fd.h"
 
 // One thread that waits for sockets, timers, signals and other threads with epoll.
 //
@@ -85,6 +86,12 @@ class EventLoop {
   // Keeps `object` alive until the end of this iteration, because its functions may still be on the
   // stack.
   void Dispose(std::shared_ptr<void> object);
+  // Takes a socket that is not watched, and closes it after its peer has. A plain close resets the
+  // connection if input is unread or still arrives, and the peer may lose the last response. At
+  // most kMostLingering sockets wait, for kLingerTimeout each.
+  void CloseGracefully(os::UniqueFd socket);
+  static constexpr size_t kMostLingering = 32;
+  static constexpr Duration kLingerTimeout = 2 * kSecond;
 
   // Blocks the signals for this thread, and calls `task` with each one that arrives. Call it before
   // other threads start: they inherit the blocked signals.
@@ -111,12 +118,14 @@ class EventLoop {
   };
   class WakeUp;
   class Signals;
+  class Lingering;
 
   explicit EventLoop(int epoll_fd);
   void Wait(Duration max_wait);
   void RunPosted();
   void RunTimers();
   void EndIteration();
+  void EndLingering(TimerId timeout);
 
   const int epoll_fd_;
   std::vector<Registration> registrations_;  // by descriptor
@@ -130,6 +139,7 @@ class EventLoop {
 
   std::unique_ptr<WakeUp> wake_up_;
   std::unique_ptr<Signals> signals_;
+  std::map<TimerId, std::unique_ptr<Lingering>> lingering_;  // by their timeouts
 
   std::mutex mutex_;
   std::vector<std::function<void()>> posted_;  // guarded by mutex_

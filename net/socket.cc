@@ -218,4 +218,10 @@ size_t RaiseOpenFileLimit() {
   return static_cast<size_t>(limit.rlim_cur);
 }
 
+bool DiscardInput(int fd) {
+  char unread[64 << 10];
+  const ssize_t got = recv(fd, unread, sizeof unread, MSG_DONTWAIT);
+  return got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR);
+}
+
 }  // namespace jfs::net

@@ -68,6 +68,10 @@ void ConfigureStream(int fd, int keepalive_idle_seconds, int user_timeout_millis
 // the new limit.
 size_t RaiseOpenFileLimit();
 
+// Reads and drops some of the bytes that have arrived, without waiting. Returns true if the peer
+// has closed, or the connection has failed.
+bool DiscardInput(int fd);
+
 }  // namespace jfs::net
 
 #endif  // NET_SOCKET_H_

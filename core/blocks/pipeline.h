@@ -89,6 +89,9 @@ class Upstream {
   virtual absl::Status AwaitMore(Duration timeout, bool or_downstream) = 0;
   virtual absl::Status SendAcks(std::span<const Ack> acks) = 0;
   virtual absl::StatusOr<Verdict> AwaitVerdict(Duration timeout) = 0;
+  // Sends nothing more, and discards what arrives. Returns true once the other end has closed, and
+  // false after `timeout`. Interrupt does not end this wait.
+  virtual bool AwaitClose(Duration timeout) = 0;
 
   // Ends all present and later waits, also for the connection from Connect. Any thread may call it,
   // and it does not wait.

@@ -25,6 +25,7 @@ using PlanKind = WritePlan::Kind;
 constexpr uint64_t kMostReserved = uint64_t{1} << 30;
 constexpr uint64_t kTransferPacketBytes = uint64_t{64} << 10;
 constexpr int64_t kTransferWindow = 64;  // packets without an acknowledgement
+constexpr Duration kStopCheckInterval = kSecond;
 
 Duration DownstreamTimeout(const Context& context, const WriteOperation& operation) {
   return context.options.pipeline_timeout + operation.targets * context.options.pipeline_step;
@@ -300,13 +301,27 @@ absl::Status Transfer(const Context& context, const WriteOperation& operation, U
   return absl::OkStatus();
 }
 
+// Hadoop's client sends heartbeats until its other thread has handled the last acknowledgement. If
+// one fails in between, the client recovers the pipeline, and takes the first packet of the next
+// block for the end of this one. It never sends that packet, although hsync returns for it.
+void AwaitWriterClose(const Context& context, Upstream* upstream) {
+  const Micros deadline = context.env->Now() + context.options.packet_timeout;
+  while (!upstream->AwaitClose(kStopCheckInterval)) {
+    if (context.tasks->stopped() || context.env->Now() >= deadline) return;
+  }
+}
+
 }  // namespace
 
 absl::Status WriteBlock(const Context& context, const std::string& server,
                         const WriteOperation& operation, Upstream* upstream) {
-  absl::Status written = WriteSetup(context, operation, upstream).Run(server);
-  if (written.ok()) return written;
-  return absl::AbortedError(Concat("block ", operation.request.block, ": ", written.message()));
+  const absl::Status written = WriteSetup(context, operation, upstream).Run(server);
+  if (!written.ok()) {
+    return absl::AbortedError(Concat("block ", operation.request.block, ": ", written.message()));
+  }
+  // The replica is released, so nobody else waits for this writer.
+  AwaitWriterClose(context, upstream);
+  return absl::OkStatus();
 }
 
 absl::Status TransferBlock(const Context& context, const WriteOperation& operation,

@@ -6,6 +6,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "os/testing/eventually.h"
 #include "server/data/testing/block_client.h"
 #include "server/data/testing/server_test.h"
 
@@ -55,6 +56,25 @@ TEST_F(TroubleTest, MastersThatRefuseTheEnd) {
     const auto older = server().ReadObject(block.id, object);
     EXPECT_TRUE(older.ok()) << older.status();
   }
+}
+
+// If one of these heartbeats failed, Hadoop's client would drop the first packet of its next block.
+TEST_F(TroubleTest, AWriterMaySendHeartbeatsAfterASlowEnd) {
+  const ClientBlock block = NewBlock();
+  BlockWriting writing(port(), WriteRequest(block, WriteStage::kCreate));
+  ASSERT_EQ(writing.Begin(), absl::OkStatus());
+  ASSERT_EQ(writing.Write("bytes"), absl::OkStatus());
+  const auto heartbeat = [&] { return writing.Send({.sequence = blocks::kHeartbeatSequence}, ""); };
+  const size_t calls = server().masters().calls("storeBlock");
+  server().masters().Hold("storeBlock");
+  ASSERT_EQ(writing.Send({.offset = 5, .sequence = 1, .last = true}, ""), absl::OkStatus());
+  ASSERT_TRUE(Eventually([&] { return server().masters().calls("storeBlock") > calls; }));
+  EXPECT_EQ(heartbeat(), absl::OkStatus());
+  server().masters().Allow("storeBlock");
+  EXPECT_EQ(writing.AwaitAck(1), absl::OkStatus());
+  EXPECT_EQ(writing.connection().ReadToEnd().status(), absl::OkStatus());
+  for (int i = 0; i < 100; ++i) ASSERT_EQ(heartbeat(), absl::OkStatus());
+  EXPECT_EQ(Stored(block), "bytes");
 }
 
 TEST_F(TroubleTest, AStoreThatFails) {

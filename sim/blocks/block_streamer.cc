@@ -225,7 +225,20 @@ bool BlockStreamer::Stream() {
   if (closing_ && dice_->Fault(FaultKind::kDataServerSilent, {1, 15}, 201)) {
     site_->servers.at(job_.servers.front())->Pause(timeout() + dice_->Between(0, 2 * kSecond));
   }
-  return !job_.ends || Exchange({{.sequence = ++sequence_, .offset = job_.bytes, .last = true}});
+  if (!job_.ends) return true;
+  if (!Exchange({{.sequence = ++sequence_, .offset = job_.bytes, .last = true}})) return false;
+  if (!job_.fan_out && dice_->Percent(10)) SendLateHeartbeat();
+  return true;
+}
+
+// Java handles acknowledgements on a second thread, which can be late. If a heartbeat fails
+// meanwhile, it drops the first packet of the next block, and counts it as acknowledged.
+void BlockStreamer::SendLateHeartbeat() {
+  Sleep(dice_->Between(0, 3 * kSecond));
+  if (pipes_.front()->Send({.sequence = blocks::kHeartbeatSequence}).ok()) return;
+  if (site_->servers.at(job_.servers.front())->TroubledSince(connected_)) return;
+  Violate("pipeline", Concat(job_.servers.front(), " has closed the connection of block ",
+                             job_.block.id, " before its writer"));
 }
 
 bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {

@@ -20,7 +20,8 @@ namespace jfs::sim {
 // gets a new generation stamp, and sends again what was not acknowledged. With `fan_out` it writes
 // to each server by itself, and gives up at the first error, as HBase does.
 //
-// Violates if an acknowledgement blames a server that no fault has struck.
+// Violates if an acknowledgement blames a server that no fault has struck, or if such a server
+// closes the connection of a finished block first.
 class BlockStreamer {
  public:
   struct Job {
@@ -57,6 +58,7 @@ class BlockStreamer {
   // Fails if the masters refuse, or if no server is left.
   absl::Status Recover(blocks::WriteStage stage);
   void CheckVisibleLength();
+  void SendLateHeartbeat();
   absl::Status Replace();
   // Returns the id of a server, or an empty one.
   absl::StatusOr<std::string> AskForReplacement(const std::set<std::string>& failed);

@@ -108,6 +108,7 @@ class DataServer::Connection final : public blocks::Upstream {
   absl::StatusOr<blocks::Verdict> AwaitVerdict(Duration timeout) override {
     return pipe_->Receive<blocks::Verdict>(timeout);
   }
+  bool AwaitClose(Duration timeout) override { return pipe_->AwaitClose(timeout); }
 
   void Interrupt() override {
     pipe_->Interrupter()();

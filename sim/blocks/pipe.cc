@@ -93,6 +93,13 @@ absl::Status Pipe::Await(Duration timeout, Pipe* other) {
   return absl::DeadlineExceededError("the other end is silent");
 }
 
+bool Pipe::AwaitClose(Duration timeout) {
+  Inbox& in = inbox();
+  in.changed.Await(link_->world->now() + timeout, [&] { return in.closed; });
+  in.messages.clear();
+  return in.closed;
+}
+
 Pipe::Message* Pipe::Peek() {
   return inbox().messages.empty() ? nullptr : &inbox().messages.front();
 }

@@ -43,6 +43,8 @@ class Pipe final : public blocks::Downstream {
   // Interrupt, DeadlineExceeded.
   // Also returns OK as soon as `other`, if not null, has news.
   absl::Status Await(Duration timeout, Pipe* other = nullptr);
+  // As blocks::Upstream::AwaitClose.
+  bool AwaitClose(Duration timeout);
   // Returns the next message if it is there, or null.
   Message* Peek();
   template <typename Expected>

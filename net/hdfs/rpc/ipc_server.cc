@@ -240,14 +240,10 @@ bool IpcServer::MakeRoomFor(const std::string& address) {
 void IpcServer::TurnAway(os::UniqueFd fd, size_t connections) {
   const std::string out = NoRoomError(Concat(
       "This master has ", connections, " client connections open, which is its limit. Try again."));
-  // The socket is new, so it takes the answer at once. Read first what the client has sent: closing
-  // a socket with unread bytes would destroy the answer.
-  char unread[4096];
-  const ssize_t drained = recv(fd.get(), unread, sizeof unread, MSG_DONTWAIT);
-  const ssize_t sent = send(fd.get(), out.data(), out.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-  // Errors do not matter. A client that does not get the answer sees the end of the connection.
-  (void)drained;
-  (void)sent;
+  // The socket is new, so it takes the answer at once. After an error, the client sees only the
+  // end.
+  (void)send(fd.get(), out.data(), out.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  loop_->CloseGracefully(std::move(fd));
 }
 
 bool IpcServer::HasEnoughCalls(const Client& client) const {

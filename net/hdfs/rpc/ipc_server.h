@@ -208,7 +208,7 @@ class IpcServer : public IpcPorts {
   // Closes a connection for one from `address`, if that is fair. Returns whether it did.
   bool MakeRoomFor(const std::string& address);
   // Tells a new client that there is no room for it, and closes.
-  static void TurnAway(os::UniqueFd fd, size_t connections);
+  void TurnAway(os::UniqueFd fd, size_t connections);
   void Pump(Client* client);
   void Resume(Client* client);
   // Runs the step that the authentication of a client needs, if there is one.

@@ -227,11 +227,7 @@ void DataPort::Serve(Stream* stream) {
     const bool writes = std::holds_alternative<transfer::WriteBlock>(operation);
     if (!writes && !result.ok() && !absl::IsUnavailable(result)) ++services_.counters->failed_reads;
     if (writes && !result.ok()) ++services_.counters->failed_writes;
-    if (!reads) {
-      // Who has written a block to its end sends no more.
-      wait = !result.ok() || !writes;
-      break;
-    }
+    if (!reads) break;
     stream->set_deadline(net::EventLoop::Now() + kNextOperationTimeout);
   }
   if (!result.ok() && !absl::IsUnavailable(result)) {

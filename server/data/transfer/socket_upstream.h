@@ -33,6 +33,7 @@ class SocketUpstream final : public blocks::Upstream {
   absl::Status AwaitMore(Duration timeout, bool or_downstream) override;
   absl::Status SendAcks(std::span<const blocks::Ack> acks) override;
   absl::StatusOr<blocks::Verdict> AwaitVerdict(Duration timeout) override;
+  bool AwaitClose(Duration timeout) override { return stream_->AwaitClose(timeout); }
 
   void Interrupt() override;
 

@@ -27,8 +27,8 @@ constexpr size_t kUsualBytes = 256 << 10;
 constexpr size_t kRequestBytes = 4 << 10;
 // HDFS's data servers wait as long for a client that does not read.
 constexpr Duration kSendTimeout = 480 * kSecond;
-// Nobody waits longer for a client at the end.
-constexpr Duration kLastTimeout = kSecond;
+// How long a client gets to read the last response and close, normally and after Interrupt.
+constexpr Duration kCloseTimeout = 2 * kSecond, kLastTimeout = kSecond;
 constexpr Duration kMemoryTimeout = 30 * kSecond;
 
 }  // namespace
@@ -195,17 +195,16 @@ void Stream::Interrupt() {
   if (eventfd_write(interrupt_.get(), 1) != 0) shutdown(socket_.get(), SHUT_RD);
 }
 
-void Stream::Finish() {
+bool Stream::AwaitClose(Duration timeout) {
   shutdown(socket_.get(), SHUT_WR);
-  // The client closes when it has read the end. Do not read for ever what it may send until then.
-  constexpr int kMostReads = 10'000;
-  const Micros end = net::EventLoop::Now() + 10 * kLastTimeout;
-  char unread[16 << 10];
-  for (int i = 0; i < kMostReads && net::EventLoop::Now() < end; ++i) {
-    const ssize_t got = recv(socket_.get(), unread, sizeof(unread), MSG_DONTWAIT);
-    if (got == 0) break;
-    if (got < 0 && (errno != EAGAIN || !Await(POLLIN, kLastTimeout, false))) break;
+  const Micros end = net::EventLoop::Now() + timeout;
+  for (Micros now; (now = net::EventLoop::Now()) < end;) {
+    if (net::DiscardInput(socket_.get())) return true;
+    Await(POLLIN, end - now + kMillisecond, /*until_interrupt=*/false);
   }
+  return net::DiscardInput(socket_.get());
 }
+
+void Stream::Finish() { AwaitClose(interrupted_ ? kLastTimeout : kCloseTimeout); }
 
 }  // namespace jfs::data_server

@@ -68,6 +68,9 @@ class Stream {
   void Interrupt();
   bool interrupted() const { return interrupted_.load(); }
 
+  // Sends the end of the stream, and discards what arrives. Returns true once the client has
+  // closed, and false after `timeout`. Interrupt does not end the wait.
+  bool AwaitClose(Duration timeout);
   // Ends the connection so that the client gets everything that was sent. If bytes of the client
   // were not read, a plain close would destroy what is still on its way to it.
   void Finish();
