@@ -86,6 +86,11 @@ void MasterList::NoteLeader(const HostPort& address) {
   leader_ = address;
 }
 
+std::optional<HostPort> MasterList::leader() const {
+  const std::lock_guard lock(mutex_);
+  return leader_;
+}
+
 void MasterList::Avoid(std::vector<HostPort> addresses) {
   const std::lock_guard lock(mutex_);
   avoided_ = std::move(addresses);

@@ -52,6 +52,8 @@ class MasterList {
   const std::vector<HostPort>& configured() const { return configured_; }
 
   void NoteLeader(const HostPort& address);
+  // Returns what was noted last, unless it has been removed or is avoided.
+  std::optional<HostPort> leader() const;
   // Treats exactly these addresses like removed ones, because another cluster leads there.
   void Avoid(std::vector<HostPort> addresses);
   // Returns where to look for the leader: where it was last, the learned members, and the other

@@ -190,11 +190,7 @@ class Connections {
  private:
   struct Line {
     explicit Line(rpc::IpcClient::Options options)
-        : client(WithEarlyFailover(std::move(options))), channel(&client), fs(&channel) {}
-    static rpc::IpcClient::Options WithEarlyFailover(rpc::IpcClient::Options options) {
-      if (options.addresses.size() > 1) options.first_answer_timeout = 5 * kSecond;
-      return options;
-    }
+        : client(std::move(options)), channel(&client), fs(&channel) {}
     rpc::IpcClient client;
     client::IpcChannel channel;
     client::FileSystem fs;

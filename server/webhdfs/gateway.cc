@@ -69,8 +69,6 @@ class Gateway::Masters {
     }
     rpc::IpcClient ipc({.addresses = *addresses,
                         .user = identity.effective_name,
-                        // A leader that hangs must leave time to find the next one.
-                        .answer_timeout = kMastersTimeout / 3,
                         .backoff_max = 200 * kMillisecond,
                         .give_up_after = kMastersTimeout,
                         .relayed_for = IsFromThisMachine(http) ? "" : http.peer,

@@ -36,7 +36,8 @@ std::string RandomClientId() {
   return out;
 }
 
-IpcClient::IpcClient(Options options) : options_(std::move(options)), random_(RandomSeed()) {
+IpcClient::IpcClient(Options options)
+    : options_(std::move(options)), random_(RandomSeed()), liveness_(options_.ping_interval) {
   if (follows()) options_.addresses = options_.masters->addresses();
   CHECK(!options_.addresses.empty());
   if (options_.client_id.empty()) options_.client_id = RandomClientId();
@@ -53,6 +54,7 @@ int32_t IpcClient::ReserveCallIds(int32_t count) {
 
 int32_t IpcClient::Submit(std::string_view protocol, std::string_view method, std::string request,
                           uint64_t tag) {
+  if (calls_.empty() && follows()) FollowLeader();
   const int32_t id = ReserveCallIds(1);
   const bool added = calls_
                          .emplace(id, Pending{.tag = tag,
@@ -91,6 +93,18 @@ void IpcClient::Disconnect() {
   fd_.Reset();
   state_ = State::kIdle;
   link_.reset();
+  ping_.reset();
+}
+
+// Otherwise each idle client of a pool would have to find out for itself that a leader is silent.
+void IpcClient::FollowLeader() {
+  const std::optional<net::HostPort> leader = options_.masters->leader();
+  if (!leader.has_value() || leader == current() || failures_ > 0) return;
+  std::vector<net::HostPort> addresses = options_.masters->addresses();
+  if (addresses.front() != leader) return;
+  Disconnect();
+  options_.addresses = std::move(addresses);
+  address_ = 0;
 }
 
 void IpcClient::FailOver(const absl::Status& why) {
@@ -134,24 +148,52 @@ void IpcClient::BeginConnect(Micros now) {
   link_.emplace(IpcLink::Options{options_.client_id, options_.user, options_.max_response_bytes,
                                  options_.real_user},
                 options_.sasl ? options_.sasl(current().host) : nullptr);
+  liveness_.Reset(net::EventLoop::Now());
+}
+
+bool IpcClient::Send(int32_t id, std::string_view protocol, std::string_view method,
+                     std::string_view request) {
+  std::string frame;
+  // A follower would forward a declared retry, and this client would take it for the leader.
+  AppendCall({.call_id = id, .retry_count = 0, .client_id = options_.client_id}, protocol, kVersion,
+             method, request, &frame, options_.relayed_for);
+  const absl::Status sent = link_->Send(frame);
+  if (!sent.ok()) FailOver(sent);
+  return sent.ok();
 }
 
 void IpcClient::SendDue(Micros now) {
   if (unsent_ == 0 || !link_->ready()) return;
-  std::string frame;
+  if (!awaits_response()) liveness_.Reset(now);
   for (auto& [id, call] : calls_) {
     if (call.sent || call.not_before > now) continue;
     // The server limits how much it reads ahead. Do not send more than that.
     if (link_->output().size() > (4 << 20)) break;
-    frame.clear();
-    // A follower would forward a declared retry, and this client would take it for the leader.
-    AppendCall({.call_id = id, .retry_count = 0, .client_id = options_.client_id}, call.protocol,
-               kVersion, call.method, call.request, &frame, options_.relayed_for);
-    if (const absl::Status sent = link_->Send(frame); !sent.ok()) return FailOver(sent);
+    if (!Send(id, call.protocol, call.method, call.request)) return;
     ++call.attempts;
     call.sent = true;
     --unsent_;
     last_received_ = std::max(last_received_, now);
+  }
+}
+
+bool IpcClient::awaits_response() const {
+  return state_ == State::kConnecting ||
+         (state_ == State::kOpen && (!link_->ready() || unsent_ < calls_.size()));
+}
+
+void IpcClient::CheckLiveness(Micros now) {
+  switch (liveness_.Check(current(), now)) {
+    case LivenessCheck::Action::kWait:
+      return;
+    case LivenessCheck::Action::kPing:
+      if (state_ != State::kOpen || !link_->ready() || ping_.has_value()) return;
+      ping_ = ReserveCallIds(1);
+      Send(*ping_, kJindoProtocol, kPingMethod, "");
+      return;
+    case LivenessCheck::Action::kFailOver:
+      return FailOver(absl::DeadlineExceededError(
+          state_ == State::kConnecting ? "no connection in time" : "no answer in time"));
   }
 }
 
@@ -185,7 +227,9 @@ bool IpcClient::Read(std::vector<Result>* results) {
       return any;
     }
     any = true;
-    last_received_ = net::EventLoop::Now();
+    const Micros now = net::EventLoop::Now();
+    liveness_.Reset(now);
+    if (!ping_.has_value()) last_received_ = now;
     link_->Feed(std::string_view(buffer, static_cast<size_t>(got)));
     while (state_ == State::kOpen) {
       ResponseDecoder::Response response;
@@ -240,6 +284,13 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
   if (response.masters.has_value() && options_.masters != nullptr) {
     options_.masters->Learn(*std::move(response.masters), /*served=*/!response.error.has_value());
   }
+  // Even an error shows that the server is alive, such as a NameNode's, which has no such method.
+  if (response.call_id == ping_) {
+    ping_.reset();
+    if (response.fatal) FailOver(absl::UnavailableError(response.error->message));
+    return;
+  }
+  last_received_ = net::EventLoop::Now();
   const bool standby =
       response.error.has_value() && (response.error->exception_class == kStandbyException ||
                                      response.error->exception_class == kObserverRetryClass);
@@ -265,6 +316,7 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
         absl::UnavailableError(Concat(current().ToString(), ": ", response.error->message));
     return;
   }
+  liveness_.OnServed(current());
   if (std::exchange(failures_, 0) > 0 && follows()) options_.masters->NoteLeader(current());
   Finish(it,
          {.error = std::move(response.error),
@@ -301,12 +353,10 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
     FailOver(absl::DeadlineExceededError("no connection in time"));
   }
   if (state_ == State::kOpen) SendDue(now);
+  if (checks_liveness()) CheckLiveness(now);
   if (state_ == State::kOpen) Write();
-  if (state_ == State::kOpen &&
-      last_received_ + options_.first_answer_timeout.value_or(options_.answer_timeout) < now &&
-      (!link_->ready() || std::any_of(calls_.begin(), calls_.end(),
-                                      [](const auto& call) { return call.second.sent; }))) {
-    options_.first_answer_timeout.reset();
+  if (state_ == State::kOpen && awaits_response() &&
+      last_received_ + options_.answer_timeout < now) {
     FailOver(absl::DeadlineExceededError("no answer in time"));
   }
 }
@@ -314,6 +364,7 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
 Duration IpcClient::TimeToNextEvent(Micros now) const {
   Duration wait = kSecond;
   const auto until = [&](Micros when) { wait = std::min(wait, when > now ? when - now : 0); };
+  if (checks_liveness()) until(liveness_.deadline());
   if (state_ == State::kIdle) {
     until(next_connect_);
   } else if (unsent_ > 0) {
@@ -353,6 +404,7 @@ void IpcClient::Poll(Duration max_wait, std::vector<Result>* results) {
       } else {
         state_ = State::kOpen;
         last_received_ = net::EventLoop::Now();
+        liveness_.Reset(last_received_);
       }
     }
     if (last) return;

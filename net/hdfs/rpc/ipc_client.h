@@ -17,6 +17,7 @@
 #include "core/base/time.h"
 #include "net/hdfs/rpc/ipc_link.h"
 #include "net/hdfs/rpc/ipc_message.h"
+#include "net/hdfs/rpc/liveness_check.h"
 #include "net/hdfs/rpc/response_decoder.h"
 #include "net/master_list.h"
 #include "net/security/sasl.h"
@@ -32,7 +33,8 @@ namespace jfs::rpc {
 // Errors are handled as in Hadoop's own HA client. After a StandbyException or a lost connection it
 // tries the next address. After a RetriableException it asks the same master again. Both pauses
 // grow. A failed authentication is the answer when it has failed as often in a row as there are
-// addresses. Every other error is the answer at once.
+// addresses. Every other error is the answer at once. Unlike Hadoop's client, it also leaves a
+// silent master within seconds if there is another address (LivenessCheck).
 class IpcClient {
  public:
   struct Options {
@@ -40,7 +42,7 @@ class IpcClient {
     std::string user;                      // as in IpcLink::Options
     std::string client_id;                 // 16 bytes; empty: random
     Duration connect_timeout = 3 * kSecond;
-    // A server that owes an answer and sends nothing for this long counts as dead.
+    // A server that answers no call for this long counts as dead, even if it responds to pings.
     Duration answer_timeout = 30 * kSecond;
     // The client pauses only after it has tried all addresses, and not after its first failover.
     // The pause is base · 2^n, up to max, times a random factor from 0.5 to 1.5. Hadoop's own
@@ -55,12 +57,10 @@ class IpcClient {
     std::string real_user = {};            // as in IpcLink::Options
     absl::Status usable = {};  // not OK: these options are wrong, and every call fails with this
     // If set, it gets the masters' announcements, and replaces `addresses` unless they are
-    // `pinned`.
+    // `pinned`. The clients that share it tell each other where they have found the leader.
     std::shared_ptr<net::MasterList> masters = nullptr;
     bool pinned = false;
-    // If set, it replaces answer_timeout until it has expired once, so that a frozen master is left
-    // soon, while a slow call still gets its time.
-    std::optional<Duration> first_answer_timeout = {};
+    Duration ping_interval = kSecond;  // see LivenessCheck
   };
 
   struct Result {
@@ -119,8 +119,15 @@ class IpcClient {
   };
 
   void Advance(Micros now, std::vector<Result>* results);
+  void FollowLeader();
   void BeginConnect(Micros now);
   void SendDue(Micros now);
+  // Returns false if the connection has ended.
+  bool Send(int32_t id, std::string_view protocol, std::string_view method,
+            std::string_view request);
+  bool awaits_response() const;
+  bool checks_liveness() const { return options_.addresses.size() > 1 && awaits_response(); }
+  void CheckLiveness(Micros now);
   void Write();
   bool Read(std::vector<Result>* results);
   void OnResponse(ResponseDecoder::Response response, std::vector<Result>* results);
@@ -150,7 +157,9 @@ class IpcClient {
   uint64_t failovers_ = 0;
   Micros next_connect_;  // not before
   Micros connect_started_;
-  Micros last_received_;
+  Micros last_received_;  // of anything but the response to a ping
+  LivenessCheck liveness_;
+  std::optional<int32_t> ping_;  // the call id of one that is in flight
   absl::Status last_error_;
 };
 

@@ -221,18 +221,53 @@ TEST(IpcClient, SilentServerIsTakenForDead) {
   EXPECT_EQ(client.failovers(), 1u);
 }
 
-TEST(IpcClient, OnlyTheFirstTimeoutIsShort) {
-  Server silent([](IpcServer*, const IncomingCall&) {});
-  IpcClient::Options options = OptionsFor({silent.address()});
-  options.first_answer_timeout = kMillisecond;
-  options.answer_timeout = 3600 * kSecond;
-  options.give_up_after = 0;
-  IpcClient client(options);
-  client.Submit(kClientProtocol, "getFileInfo", Request());
-  std::vector<IpcClient::Result> results;
-  while (client.failovers() == 0) client.Poll(10 * kMillisecond, &results);
-  for (int i = 0; i < 10; ++i) client.Poll(10 * kMillisecond, &results);
-  EXPECT_EQ(client.failovers(), 1u);
+// A data server's budget for a call is no longer than its timeout for an answer.
+TEST(IpcClient, AFrozenMasterIsLeftOnceForAllWhoShareTheList) {
+  std::atomic<bool> frozen = false;
+  Server first([&](IpcServer* s, const IncomingCall& call) {
+    if (!frozen) Echo(s, call);
+  });
+  Server second(Echo);
+  IpcClient::Options options = OptionsFor({first.address(), second.address()});
+  options.answer_timeout = options.give_up_after;
+  options.masters = std::make_shared<net::MasterList>(options.addresses);
+  IpcClient one(options), other(options);
+  const auto call = [](IpcClient& client) {
+    return client.Call(kClientProtocol, "getFileInfo", Request());
+  };
+  ASSERT_TRUE(call(one).ok() && call(other).ok());
+  frozen = true;
+  EXPECT_EQ(call(one).attempts, 2u);
+  EXPECT_EQ(call(other).attempts, 1u);
+  EXPECT_EQ(other.current(), second.address());
+}
+
+TEST(IpcClient, ASlowCallIsNotRepeatedWhilePingsAreAnswered) {
+  IpcHandle slow = 0;
+  int pings = 0;
+  Server leader([&](IpcServer* s, const IncomingCall& call) {
+    if (call.call.method != kPingMethod) {
+      slow = call.handle;
+      return;
+    }
+    Standby(s, call);
+    if (++pings == 3) s->Reply(slow, std::nullopt, "done");
+  });
+  Server standby(Standby);
+  IpcClient client(OptionsFor({leader.address(), standby.address()}));
+  EXPECT_EQ(client.Call(kClientProtocol, "getContentSummary", Request()).response, "done");
+  EXPECT_EQ(client.failovers(), 0u);
+}
+
+TEST(IpcClient, PingsDoNotKeepAMasterThatAnswersNothingElse) {
+  Server stuck([](IpcServer* s, const IncomingCall& call) {
+    if (call.call.method == kPingMethod) Echo(s, call);
+  });
+  Server fine(Echo);
+  IpcClient::Options options = OptionsFor({stuck.address(), fine.address()});
+  options.ping_interval = 200 * kMillisecond;
+  options.answer_timeout = kSecond;
+  EXPECT_TRUE(IpcClient(options).Call(kClientProtocol, "getFileInfo", Request()).ok());
 }
 
 TEST(IpcClient, FatalRefusalIsTheAnswerOfEveryCall) {

@@ -45,6 +45,8 @@ inline constexpr char kRefreshPolicyProtocol[] =
 // Our own protocol on the same port: status, administration and import
 // (docs/internals/formats/jindo-protocol.md).
 inline constexpr char kJindoProtocol[] = "jfs.JindoProtocol";
+// Its method that does nothing. Every master answers it at once.
+inline constexpr char kPingMethod[] = "ping";
 
 // A gateway that calls for another machine says so in the caller context of each call: this text,
 // and the address of that machine. Such a call never has the rights of a superuser.

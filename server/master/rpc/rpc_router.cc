@@ -37,6 +37,12 @@ std::string MakeRetryId(const rpc::RouterClient& client, const rpc::IncomingCall
 }  // namespace
 
 void RpcRouter::Accept(const rpc::IncomingCall& in, rpc::ReplySink* sink) {
+  // It needs no rights, and must wait neither for an election nor for the caller's groups.
+  if (in.call.method == rpc::kPingMethod && in.call.protocol == rpc::kJindoProtocol) {
+    Responder responder(sink, in.handle, &counts_);
+    responder.CountAs(rpc::kPingMethod);
+    return responder.Succeed();
+  }
   auto& [relayed_for, router_client] = in.call.context;
   const bool from_router = authorizer_->policy().IsRouter(in.user, in.auth.get(), in.address);
   if (!from_router) router_client.reset();

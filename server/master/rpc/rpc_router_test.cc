@@ -97,6 +97,18 @@ TEST_F(RpcRouterTest, CallsForALeaderWaitForTheElection) {
   EXPECT_EQ(node_.commands.size(), 1u);
 }
 
+TEST_F(RpcRouterTest, APingNeedsNeitherALeaderNorRights) {
+  services_.router.HoldDuringElections([] { return true; });
+  services_.authorizer.set_policy(
+      {.proxies = {}, .services = {{"client.protocol", {.allowed = {}}}}});
+  auto client = Client("alice");
+  client->Submit(rpc::kJindoProtocol, rpc::kPingMethod, "");
+  ASSERT_TRUE(Result(client.get()));
+  EXPECT_TRUE(results_[0].ok());
+  results_.clear();
+  EXPECT_THAT(Try({.user = "alice"}, "mkdirs", Mkdirs()), testing::HasSubstr("not authorized"));
+}
+
 TEST_F(RpcRouterTest, AProxyUserIsCheckedWithoutKerberosToo) {
   services_.authorizer.set_policy(AllowHive());
   EXPECT_EQ(Try({.user = "bob", .real_user = "hive"}, "mkdirs", Mkdirs()), "submitted");
