@@ -101,11 +101,14 @@ bool DataNode::StartDiskChecks() {
   return std::ranges::all_of(replicas_->disks().all(), [this](const DiskHealth::Status& one) {
     return tasks_.Spawn([this, disk = one.disk] {
       DiskHealth& health = replicas_->disks();
+      const auto pause = [&] {
+        const DiskHealth::Status status = health.StatusOf(disk);
+        const bool good = status.complete() && status.staging() != Staging::kNone;
+        return good ? context_.options.refresh_interval : context_.options.poll_interval;
+      };
       do {
         health.Check(disk, [&] { return CheckDisk(disk); }).IgnoreError();
-      } while (tasks_.Sleep(health.StatusOf(disk).staging() == Staging::kNone
-                                ? context_.options.poll_interval
-                                : context_.options.refresh_interval));
+      } while (tasks_.Sleep(pause()));
     });
   });
 }
@@ -127,7 +130,7 @@ absl::Status DataNode::CheckDisk(Disk* disk) {
   if (cluster != 0 || !scanned) {
     JFS_ASSIGN_OR_RETURN(named, HasClusterId(disk, cluster));
   }
-  if (!scanned) JFS_RETURN_IF_ERROR(replicas_->Scan(disk));
+  JFS_RETURN_IF_ERROR(replicas_->Scan(disk));
   if (!named && cluster != 0) JFS_RETURN_IF_ERROR(WriteClusterId(disk, cluster));
   return WriteServerId(disk, id_);
 }
@@ -265,9 +268,9 @@ DataServerInfo DataNode::Describe() {
     if (disk.failure.ok()) {
       info.capacity += disk.capacity;
       info.remaining += disk.full ? 0 : disk.free;
-    } else {
-      ++info.failed_disks;
     }
+    // Either way, the operator must keep the disk.
+    if (!disk.failure.ok() || !disk.unreadable.ok()) ++info.failed_disks;
     if (const std::string problem = disk.problem(); !problem.empty())
       info.problem += Concat(info.problem.empty() ? "" : "; ", problem);
   }

@@ -63,7 +63,7 @@ class Disk {
   virtual absl::Status Link(const std::string& path, const std::string& name) = 0;
   // Succeeds also if there is no such file.
   virtual absl::Status Remove(const std::string& name) = 0;
-  // Creates a subdirectory durably, unless it exists.
+  // Creates a subdirectory durably, unless it exists. Fails if this process cannot use that one.
   virtual absl::Status MakeFolder(const std::string& folder) = 0;
   // Makes the names in a subdirectory, or in the directory itself, durable.
   virtual absl::Status SyncNames(const std::string& folder) = 0;

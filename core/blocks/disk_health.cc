@@ -23,6 +23,8 @@ Staging DiskHealth::Status::staging() const {
 
 std::string DiskHealth::Status::problem() const {
   if (!failure.ok()) return Concat("failed disk ", disk->path(), ": ", failure.message());
+  if (!unreadable.ok())
+    return Concat("unreadable replica on disk ", disk->path(), ": ", unreadable.message());
   return full || slow ? Concat(full ? "full" : "slow", " disk ", disk->path()) : "";
 }
 
@@ -58,6 +60,14 @@ std::vector<DiskHealth::Status> DiskHealth::all() {
 void DiskHealth::SetScanned(const Disk* disk, bool scanned) {
   const MonitorLock lock(*monitor_);
   EntryOf(disk).status.scanned = scanned;
+}
+
+void DiskHealth::SetUnreadable(const Disk* disk, absl::Status why) {
+  const MonitorLock lock(*monitor_);
+  Status& status = EntryOf(disk).status;
+  const bool is_news = status.unreadable.ok() && !why.ok();
+  status.unreadable = std::move(why);
+  if (is_news) env_->Log(Env::Severity::kError, status.problem());
 }
 
 void DiskHealth::NoteResult(Disk* disk, const absl::Status& result) {

@@ -35,16 +35,21 @@ class DiskHealth {
   absl::Status Check(Disk* disk, absl::FunctionRef<absl::Status()> probe);
   // A disk is not used until the replicas on it are known.
   void SetScanned(const Disk* disk, bool scanned);
+  // Records why the scan has skipped a replica, or OK. The disk stays in use.
+  void SetUnreadable(const Disk* disk, absl::Status why);
 
   struct Status {
     Disk* disk = nullptr;
     bool scanned = false;
     absl::Status failure = {};
+    absl::Status unreadable = {};     // see SetUnreadable
     uint64_t capacity = 0, free = 0;  // bytes; `free` without the reserve
     uint32_t quarantined = 0;         // replicas in lost+found
     bool full = false, slow = false;
 
     Staging staging() const;
+    // Returns whether all replicas on the disk are known.
+    bool complete() const { return scanned && unreadable.ok(); }
     // Returns an empty text for a good disk.
     std::string problem() const;
   };

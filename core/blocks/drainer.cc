@@ -132,13 +132,13 @@ void Drainer::Run() {
     }
     // Writers may be on their way with a pipeline from before the masters knew.
     const bool early = pursued == Goal::kDrain && IsWithin(kPollsToMove);
-    const bool scanned =
-        std::ranges::all_of(context_.replicas->disks().all(), &DiskHealth::Status::scanned);
+    const bool complete =
+        std::ranges::all_of(context_.replicas->disks().all(), &DiskHealth::Status::complete);
     absl::Status result = EvacuateAll(pursued);
     const MonitorLock lock(*monitor_);
     if (goal() != pursued || began_ != began || stopped_) continue;
     if (early) result.Update(NotExamined());
-    if (pursued == Goal::kLeave && !scanned)
+    if (pursued == Goal::kLeave && !complete)
       result.Update(absl::FailedPreconditionError("a disk cannot be read"));
     if (result.ok() && !result_.ok()) context_.env->Log(Env::Severity::kInfo, "safe to stop");
     result_ = std::move(result);

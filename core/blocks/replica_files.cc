@@ -35,10 +35,16 @@ ns::BlockId IdOf(std::string_view name, std::string_view suffix) {
   return FileName(id, suffix) == name ? id : 0;
 }
 
+absl::StatusOr<std::string> MakeQuarantineFolder(Disk* disk) {
+  if (disk->MakeFolder(kLostAndFound).ok()) return kLostAndFound;
+  JFS_RETURN_IF_ERROR(disk->MakeFolder(kOwnLostAndFound));
+  return kOwnLostAndFound;
+}
+
 // With the numbers as `hdfs` shows them.
-std::string QuarantinedStem(const OpenBlock& block, uint64_t start) {
-  return Concat(kLostAndFound, "/inode_", block.file_id, "_blk_", block.id, "_",
-                block.generation_stamp, start > 0 ? Concat("_from_", start) : "");
+std::string QuarantinedStem(const std::string& folder, const OpenBlock& block, uint64_t start) {
+  return Concat(folder, "/inode_", block.file_id, "_blk_", block.id, "_", block.generation_stamp,
+                start > 0 ? Concat("_from_", start) : "");
 }
 
 absl::Status WriteBytes(File* file, uint64_t offset, std::string_view bytes) {
@@ -126,9 +132,9 @@ absl::Status ReplicaFiles::Remove(Disk* disk, ns::BlockId id) {
 }
 
 absl::StatusOr<std::string> ReplicaFiles::Quarantine(Disk* disk, const OpenBlock& block) {
-  JFS_RETURN_IF_ERROR(disk->MakeFolder(kLostAndFound));
+  JFS_ASSIGN_OR_RETURN(const std::string folder, MakeQuarantineFolder(disk));
   // The bytes are safe before the checksums go, because List removes bytes without checksums.
-  std::string stem = QuarantinedStem(block, block.prefix.bytes);
+  std::string stem = QuarantinedStem(folder, block, block.prefix.bytes);
   if (block.file_id == 0) {
     JFS_ASSIGN_OR_RETURN(const std::string header,
                          ReadSmallFile(disk, FileName(block.id, kSumsSuffix)));
@@ -151,7 +157,7 @@ absl::StatusOr<std::string> ReplicaFiles::Quarantine(Disk* disk, const OpenBlock
   const absl::Status kept = disk->Rename(FileName(block.id, kJournalSuffix),
                                          Concat(stem, kJournalSuffix), Disk::Mode::kExisting);
   if (!absl::IsNotFound(kept)) JFS_RETURN_IF_ERROR(kept);
-  JFS_RETURN_IF_ERROR(disk->SyncNames(kLostAndFound));
+  JFS_RETURN_IF_ERROR(disk->SyncNames(folder));
   JFS_RETURN_IF_ERROR(disk->Rename(FileName(block.id, kSumsSuffix), Concat(stem, kSumsSuffix),
                                    Disk::Mode::kExisting));
   return Concat(disk->path(), "/", stem, kDataSuffix);
@@ -159,10 +165,10 @@ absl::StatusOr<std::string> ReplicaFiles::Quarantine(Disk* disk, const OpenBlock
 
 absl::StatusOr<std::string> ReplicaFiles::QuarantineCopy(const OpenBlock& block,
                                                          const PrefixWriter& write_prefix) const {
-  const std::string stem = QuarantinedStem(block, write_prefix ? 0 : start_);
+  JFS_ASSIGN_OR_RETURN(const std::string folder, MakeQuarantineFolder(disk_));
+  const std::string stem = QuarantinedStem(folder, block, write_prefix ? 0 : start_);
   const std::string name = Concat(stem, kDataSuffix);
   const std::string copy = FileName(id_, kCopySuffix);
-  JFS_RETURN_IF_ERROR(disk_->MakeFolder(kLostAndFound));
   JFS_RETURN_IF_ERROR(CopyData(disk_, copy, UINT64_MAX, write_prefix));
   // An earlier attempt may have saved more, and then cut the replica.
   const absl::Status moved = disk_->Rename(copy, name, Disk::Mode::kNew);
@@ -172,15 +178,23 @@ absl::StatusOr<std::string> ReplicaFiles::QuarantineCopy(const OpenBlock& block,
     (void)disk_->Link(Concat(disk_->path(), "/", FileName(id_, kJournalSuffix)),
                       Concat(stem, kJournalSuffix));
   }
-  JFS_RETURN_IF_ERROR(disk_->SyncNames(kLostAndFound));
+  JFS_RETURN_IF_ERROR(disk_->SyncNames(folder));
   return Concat(disk_->path(), "/", name);
 }
 
 absl::StatusOr<uint32_t> ReplicaFiles::CountQuarantined(Disk* disk) {
-  JFS_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk->List(kLostAndFound));
-  return static_cast<uint32_t>(std::count_if(names.begin(), names.end(), [](const auto& name) {
-    return name.starts_with("inode_") && name.ends_with(kDataSuffix);
-  }));
+  uint32_t count = 0;
+  for (const char* const folder : {kLostAndFound, kOwnLostAndFound}) {
+    const absl::StatusOr<std::vector<std::string>> names = disk->List(folder);
+    // It belongs to somebody else, or is no directory.
+    if (absl::IsPermissionDenied(names.status()) || absl::IsFailedPrecondition(names.status()))
+      continue;
+    JFS_RETURN_IF_ERROR(names.status());
+    for (const std::string& name : *names) {
+      if (name.starts_with("inode_") && name.ends_with(kDataSuffix)) ++count;
+    }
+  }
+  return count;
 }
 
 uint64_t ReplicaFiles::SumOffset(uint64_t chunk) const {

@@ -24,6 +24,8 @@ namespace jfs::blocks {
 
 // The subdirectory for replicas that may have acknowledged bytes which no file has.
 inline constexpr char kLostAndFound[] = "lost+found";
+// Takes its place if the server cannot use it: at the top of an ext4 volume, root has that name.
+inline constexpr char kOwnLostAndFound[] = "lost+found.nameraft";
 
 // The local files of a replica, as docs/internals/formats/objects.md describes them. Offsets are
 // those of the block, and must not lie in its prefix. One thread writes. Meanwhile others may read
@@ -37,8 +39,8 @@ class ReplicaFiles {
                                              SpareFiles* spares);
   // Opens the files that an earlier process has left.
   static absl::StatusOr<ReplicaFiles> Open(Disk* disk, ns::BlockId id);
-  // Returns the ids of all blocks with files on a disk. Removes temporary files, and those that
-  // lack the other one.
+  // Returns the ids of all blocks with files on a disk, in ascending order. Removes temporary
+  // files, and those that lack the other one.
   static absl::StatusOr<std::vector<ns::BlockId>> List(Disk* disk);
   // Removes the files. Who has them open can still read.
   static absl::Status Remove(Disk* disk, ns::BlockId id);

@@ -38,26 +38,65 @@ absl::StatusOr<std::unique_ptr<ReplicaMap>> ReplicaMap::Open(Env* env,
 }
 
 absl::Status ReplicaMap::Scan(Disk* disk) {
-  JFS_ASSIGN_OR_RETURN(const std::vector<ns::BlockId> ids, ReplicaFiles::List(disk));
-  for (const ns::BlockId id : ids) {
-    JFS_ASSIGN_OR_RETURN(const ReplicaFiles files, ReplicaFiles::Open(disk, id));
-    const absl::StatusOr<OpenBlock> header = files.ReadHeader();
-    if (absl::IsNotFound(header.status())) {
-      (void)ReplicaFiles::Remove(disk, id);
-      continue;
-    }
-    if (absl::IsDataLoss(header.status())) {
-      env_->Log(Env::Severity::kError, MessageOf(header.status()));
-      JFS_ASSIGN_OR_RETURN(const std::string path, ReplicaFiles::Quarantine(disk, {.id = id}));
-      ReportQuarantine(id, path);
-      continue;
-    }
-    JFS_RETURN_IF_ERROR(header.status());
-    JFS_RETURN_IF_ERROR(
-        AddFound({.disk = disk, .block = *header, .restarted = true, .used = env_->Now()}));
+  std::vector<ns::BlockId> ids;
+  // Listing removes temporary files, which a disk in use has for good reasons.
+  if (disks_.StatusOf(disk).scanned) {
+    ids = ListSkipped(disk);
+  } else {
+    JFS_ASSIGN_OR_RETURN(ids, ReplicaFiles::List(disk));
+    const MonitorLock lock(*monitor_);
+    std::erase_if(skipped_[disk->path()],
+                  [&](const auto& one) { return !std::ranges::binary_search(ids, one.first); });
   }
+  for (const ns::BlockId id : ids) {
+    const absl::StatusOr<std::optional<OpenBlock>> header = Examine(disk, id);
+    if (header.ok() && header->has_value()) {
+      JFS_RETURN_IF_ERROR(
+          AddFound({.disk = disk, .block = **header, .restarted = true, .used = env_->Now()}));
+    }
+    const MonitorLock lock(*monitor_);
+    if (header.ok()) {
+      skipped_[disk->path()].erase(id);
+    } else {
+      skipped_[disk->path()][id] = header.status();
+    }
+  }
+  absl::Status unreadable;
+  {
+    const MonitorLock lock(*monitor_);
+    for (const auto& [id, why] : skipped_[disk->path()]) unreadable.Update(why);
+  }
+  disks_.SetUnreadable(disk, std::move(unreadable));
   disks_.SetScanned(disk, true);
   return absl::OkStatus();
+}
+
+absl::StatusOr<std::optional<OpenBlock>> ReplicaMap::Examine(Disk* disk, ns::BlockId id) {
+  const absl::StatusOr<ReplicaFiles> files = ReplicaFiles::Open(disk, id);
+  // An operator has removed it, or an earlier attempt has quarantined its bytes.
+  if (absl::IsNotFound(files.status())) return std::nullopt;
+  JFS_RETURN_IF_ERROR(files.status());
+  const absl::StatusOr<OpenBlock> header = files->ReadHeader();
+  if (header.ok()) return *header;
+  if (absl::IsNotFound(header.status())) {
+    (void)ReplicaFiles::Remove(disk, id);
+    return std::nullopt;
+  }
+  if (!absl::IsDataLoss(header.status())) return header.status();
+  JFS_ASSIGN_OR_RETURN(const std::string path, ReplicaFiles::Quarantine(disk, {.id = id}));
+  env_->Log(Env::Severity::kError, MessageOf(header.status()));
+  ReportQuarantine(id, path);
+  return std::nullopt;
+}
+
+std::vector<ns::BlockId> ReplicaMap::ListSkipped(const Disk* disk) {
+  const MonitorLock lock(*monitor_);
+  std::vector<ns::BlockId> ids;
+  for (const auto& [id, why] : skipped_[disk->path()]) {
+    const auto known = entries_.find(id);
+    if (known == entries_.end() || !known->second->taken) ids.push_back(id);
+  }
+  return ids;
 }
 
 absl::Status ReplicaMap::AddFound(Entry found) {
@@ -137,6 +176,12 @@ absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id,
   const Micros deadline = env_->Now() + kReleaseTimeout;
   const MonitorLock lock(*monitor_);
   while (true) {
+    // A writer would replace its files, and a block recovery would not count its bytes.
+    for (const auto& [path, skipped] : skipped_) {
+      const auto at = skipped.find(id);
+      if (at == skipped.end()) continue;
+      return absl::UnavailableError(Concat("its replica cannot be read: ", at->second.message()));
+    }
     std::shared_ptr<Entry>& entry = entries_[id];
     if (entry == nullptr) entry = std::make_shared<Entry>();
     if (!entry->taken) {

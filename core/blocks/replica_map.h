@@ -44,7 +44,8 @@ class ReplicaMap {
   static absl::StatusOr<std::unique_ptr<ReplicaMap>> Open(Env* env, const std::vector<Disk*>& disks,
                                                           uint64_t reserve_bytes,
                                                           PlantedBugs bugs = {});
-  // Finds the replicas on a disk that has not been scanned. One thread for each disk.
+  // Finds the replicas on a disk that has not been scanned. One that cannot be read is skipped, and
+  // the next call tries it again. Until then its block cannot be taken. One thread for each disk.
   absl::Status Scan(Disk* disk);
   DiskHealth& disks() { return disks_; }
   // Removes temporary files.
@@ -120,6 +121,10 @@ class ReplicaMap {
 
   ReplicaMap(Env* env, const std::vector<Disk*>& disks, uint64_t reserve_bytes, PlantedBugs bugs);
 
+  // Returns the header of a replica. One that has none is removed or quarantined.
+  absl::StatusOr<std::optional<OpenBlock>> Examine(Disk* disk, ns::BlockId id);
+  // Returns the skipped replicas of a disk whose blocks nobody has.
+  std::vector<ns::BlockId> ListSkipped(const Disk* disk);
   absl::Status AddFound(Entry found);
   absl::Status Load(ns::BlockId id, Entry* entry);
 
@@ -133,6 +138,7 @@ class ReplicaMap {
   SpareFiles spares_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below, and is not held during I/O
   std::map<ns::BlockId, std::shared_ptr<Entry>> entries_;
+  std::map<std::string, std::map<ns::BlockId, absl::Status>> skipped_;  // by the disk's path
   std::map<ns::BlockId, FinalLength> final_lengths_;
   std::deque<ns::BlockId> final_order_;  // the oldest first
   uint64_t known_from_ = UINT64_MAX;     // see KnowsHistory

@@ -157,7 +157,10 @@ absl::Status PosixDisk::Remove(const std::string& name) {
 }
 
 absl::Status PosixDisk::MakeFolder(const std::string& folder) {
-  return os::MakeDirectory(PathOf(folder));
+  const std::string path = PathOf(folder);
+  JFS_RETURN_IF_ERROR(os::MakeDirectory(path));
+  if (access(path.c_str(), R_OK | W_OK | X_OK) == 0) return absl::OkStatus();
+  return ErrnoStatus(errno, "use", path);
 }
 
 absl::Status PosixDisk::SyncNames(const std::string& folder) {

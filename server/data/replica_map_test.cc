@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -157,6 +158,40 @@ TEST_F(ReplicaMapTest, ACorruptHeaderGoesToLostAndFound) {
   EXPECT_EQ(blocks_->disks().all()[0].quarantined, 1u);
   Leave("again");
   EXPECT_EQ(See(), "again");
+}
+
+// The tests may run as root, which can use any directory. So a file has the name here.
+TEST_F(ReplicaMapTest, AForeignLostAndFoundIsLeftAlone) {
+  std::ofstream(first_path_.path() + "/lost+found") << "not ours";
+  Leave("corrupt");
+  FlipByte(first_path_.path() + "/0000000040000001.sums", 20);
+  Restart();
+  const blocks::DiskHealth::Status disk = blocks_->disks().all()[0];
+  EXPECT_EQ(disk.problem(), "");
+  EXPECT_EQ(disk.quarantined, 1u);
+  EXPECT_FALSE(std::filesystem::is_empty(first_path_.path() + "/lost+found.nameraft"));
+}
+
+TEST_F(ReplicaMapTest, AnUnreadableReplicaCostsOnlyItsBlock) {
+  Leave("synced");
+  Leave("on the second disk", kId + 1);
+  Leave("whole", kId + 2);
+  const std::string file = first_path_.path() + "/0000000040000001.data";
+  std::filesystem::rename(file, file + "-aside");
+  std::filesystem::create_directory(file);
+  Restart();
+  EXPECT_EQ(See(kId + 2), "whole");
+  EXPECT_EQ(blocks_->disks().all()[0].staging(), blocks::Staging::kGood);
+  EXPECT_FALSE(blocks_->disks().all()[0].complete());
+  EXPECT_THAT(blocks_->disks().all()[0].problem(), HasSubstr(file));
+  // Neither a writer nor a block recovery may conclude that there is no replica.
+  EXPECT_THAT(MessageOf(blocks_->Take(kId, nullptr).status()), HasSubstr(file));
+
+  std::filesystem::remove(file);
+  std::filesystem::rename(file + "-aside", file);
+  ASSERT_EQ(blocks_->Scan(first_.get()), absl::OkStatus());
+  EXPECT_TRUE(blocks_->disks().all()[0].complete());
+  EXPECT_EQ(Take().Look().value().value().block.bytes, 6u);
 }
 
 TEST_F(ReplicaMapTest, AnUnfinishedCopyDoesNotExist) {

@@ -144,6 +144,7 @@ DataServer::DataServer(Site* site, uint64_t number)
         site->world, site->probes, DecisionKey::Of(5300, number, i), on_fault,
         [this] { MayPause(Callee::kDisk); }, Concat("/staging", i));
     disks_.back().ShareDescriptorsWith(disks_.front());
+    if ((number + i) % 2 == 0) disks_.back().AddForeignLostAndFound();
   }
 }
 

@@ -158,6 +158,7 @@ absl::StatusOr<std::unique_ptr<blocks::File>> StagingDisk::Open(const std::strin
 
 absl::StatusOr<std::vector<std::string>> StagingDisk::List(const std::string& folder) {
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
+  if (folder == foreign_folder_) return absl::PermissionDeniedError(folder);
   const std::string prefix = folder.empty() ? "" : folder + "/";
   std::vector<std::string> names;
   if (folder.empty()) names.assign(folders_.begin(), folders_.end());
@@ -199,6 +200,7 @@ absl::Status StagingDisk::Remove(const std::string& name) {
 }
 
 absl::Status StagingDisk::MakeFolder(const std::string& folder) {
+  if (folder == foreign_folder_) return absl::PermissionDeniedError(folder);
   folders_.insert(folder);
   return absl::OkStatus();
 }

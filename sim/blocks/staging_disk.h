@@ -5,11 +5,13 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "core/blocks/disk.h"
+#include "core/blocks/replica_files.h"
 #include "core/ns/request.h"
 #include "sim/world/dice.h"
 #include "sim/world/probes.h"
@@ -53,6 +55,8 @@ class StagingDisk final : public blocks::Disk {
   void Empty();
   void FillUntil(Micros until) { full_until_ = until; }
   void MakeReadOnlyUntil(Micros until) { read_only_until_ = until; }
+  // Makes it the top of an ext4 volume, whose lost+found only root can use.
+  void AddForeignLostAndFound() { foreign_folder_ = blocks::kLostAndFound; }
   // Flips a bit in the files of a replica, if there is one.
   void Rot();
   // Flips a bit in a file of the cache, or gives it the bytes of another one.
@@ -84,6 +88,7 @@ class StagingDisk final : public blocks::Disk {
   const std::function<void()> before_call_;
   const std::string path_;
   std::set<std::string> folders_;
+  std::optional<std::string> foreign_folder_;
   Names names_;
   std::vector<Names> versions_;  // of the names, from the durable one on
   struct Descriptors {
