@@ -10,7 +10,7 @@ from pathlib import Path
 
 import object_stores
 import pytest
-from harness import GROUPS, ROOT, SUPERUSER, Checks, Cluster, Kdc, free_port, java, run
+from harness import GROUPS, PORTS, ROOT, SUPERUSER, Checks, Cluster, Kdc, free_port, java, run
 from processes import Daemon, is_free, wait_until
 
 totals = {"passed": 0, "failed": 0}
@@ -67,6 +67,8 @@ def pytest_runtest_makereport(item, call):
         totals["failed"] += max(len(check.failures), report.failed)
     else:
         totals["failed"] += report.failed
+    if report.skipped and os.environ.get("JFS_SKIP_FAILS"):
+        totals["failed"] += 1
     if report.failed and "work" in fixtures:
         for log in sorted([*fixtures["work"].glob("*.log"), *fixtures["work"].glob("*/log/*.log")]):
             report.sections.append((f"end of {log}", "\n".join(log.read_text(errors="replace").splitlines()[-10:])))
@@ -136,7 +138,7 @@ def cluster(new_cluster):
 @pytest.fixture
 def port():
     """The first of 80 free ports."""
-    return next(base for base in range(24100, 24900, 100) if all(map(is_free, range(base, base + 80))))
+    return next(base for base in PORTS["fixture"] if all(map(is_free, range(base, base + 80))))
 
 
 @pytest.fixture

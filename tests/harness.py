@@ -1,6 +1,7 @@
 """The processes and checks of the scenarios in integration/ and compat/. conftest.py offers them as fixtures."""
 
 import contextlib
+import fcntl
 import functools
 import getpass
 import hashlib
@@ -22,6 +23,10 @@ CACHE = Path(os.environ.get("JFS_HADOOP_CACHE") or Path(os.environ.get("XDG_CACH
 SUPERUSER = getpass.getuser()
 # Both sides get the same static groups, so that none come from the machine's accounts.
 GROUPS = f"{SUPERUSER}=wheel;alice=staff,shared;bob=shared;carol=other"
+# tools/checks.py gives tests that run at the same time 3,000 ports each. The first thousand are for tools/cluster.
+FIRST_PORT = int(os.environ.get("JFS_FIRST_PORT", 21100))
+PORTS = {"fixture": range(FIRST_PORT + 1000, FIRST_PORT + 1900, 100), "pool": range(FIRST_PORT + 1900, FIRST_PORT + 2200, 10),
+         "hdfs": range(FIRST_PORT + 2200, FIRST_PORT + 3000)}
 # -Xrs: a signal ends a client without the shutdown hooks, which try for minutes to close files on dead servers.
 JVM = ["java", "-Xrs", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 
@@ -78,6 +83,15 @@ def wait_for(what, condition, seconds=300, pause=0.1):
     return processes.wait_until(f"timed out waiting for {what}", [], seconds, lambda: condition() or None, pause)
 
 
+@contextlib.contextmanager
+def locked(name):
+    """Waits until no other test of this user is in a block with the same name."""
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with open(CACHE / f"{name}.lock", "w") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield
+
+
 def free_port():
     with socket.create_server(("127.0.0.1", 0)) as server:
         return server.getsockname()[1]
@@ -106,6 +120,7 @@ def jars(pom, name, *flags):
     return cached(name, pom)
 
 
+@locked("virtualenv")
 def virtualenv(requirements):
     """Returns the bin directory of a Python with these packages, which are installed if necessary."""
     home = cached("python", requirements)

@@ -5,7 +5,7 @@ import re
 import shutil
 import subprocess
 
-from harness import SUPERUSER, java, run, spawn, wait_for
+from harness import PORTS, SUPERUSER, java, run, spawn, wait_for
 from processes import Daemon, is_free, kill_all
 
 HOSTS = {name: f"127.0.0.{21 + place}" for place, name in enumerate("abcdefgh")}
@@ -16,7 +16,7 @@ class MasterPool:
 
     def __init__(self, directory, programs, *settings):
         self.directory, self.bin, self.settings = directory, programs, list(settings)
-        self.port = next(base for base in range(23100, 24000, 10) if all(map(is_free, range(base, base + 10))))
+        self.port = next(base for base in PORTS["pool"] if all(map(is_free, range(base, base + 10))))
         self.daemons, self.members = {}, ""
         self.flags = []  # for all commands of jindo
 

@@ -9,7 +9,7 @@ import socket
 import processes
 import pytest
 from engines import LOG4J, hadoop, maven, write_site
-from harness import HADOOP, JVM, class_path, run, wait_for
+from harness import HADOOP, JVM, PORTS, class_path, run, wait_for
 from object_stores import installed
 from stock_session import HERE, open_session, same
 
@@ -24,7 +24,7 @@ class Hdfs:
         self.home, self.conf, self.ha, self.data_nodes, self.daemons = home, home / "conf", ha, data_nodes, {}
         self.conf.mkdir(parents=True)
         # Below the range from which the kernel gives the DataNodes theirs.
-        self.ports = filter(processes.is_free, range(25000 + os.getpid() % 400 * 10, 30000))
+        self.ports = filter(processes.is_free, PORTS["hdfs"])
         self.nodes = {name: f"localhost:{next(self.ports)}" for name in ["a", "b"][:1 + ha]}
         self.journals = [next(self.ports) for _ in range(3 * ha)]
         self.uri = "hdfs://old" if ha else f"hdfs://{self.nodes['a']}"

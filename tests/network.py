@@ -6,7 +6,7 @@ import os
 import object_stores
 import processes
 import pytest
-from harness import run, wait_for
+from harness import locked, run, wait_for
 
 BRIDGE, GATEWAY = "nameraft0", "10.213.0.1"
 
@@ -16,6 +16,10 @@ class Host:
         self.name, self.address = f"host{number}", f"10.213.0.1{number}"
         self.link = f"nameraft{number}"  # Also the name of its namespace.
         self.enter = ["ip", "netns", "exec", self.link, "unshare", "--uts", "sh", "-c", 'hostname "$0" && exec "$@"', self.name]
+
+    def cut_off(self):
+        """Drops all its packets. Its interface stays up, and nobody gets a reset."""
+        ip(f"link set {self.link} nomaster")
 
     def received_bytes(self):
         with open(f"/sys/class/net/{self.link}/statistics/tx_bytes") as file:
@@ -28,6 +32,13 @@ def ip(line):
 
 @contextlib.contextmanager
 def hosts(count):
+    # The names and addresses exist once on a machine.
+    with locked("network"), unlocked_hosts(count) as made:
+        yield made
+
+
+@contextlib.contextmanager
+def unlocked_hosts(count):
     made = [Host(number) for number in range(1, count + 1)]
 
     def remove():

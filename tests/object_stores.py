@@ -8,7 +8,7 @@ import shutil
 import urllib.parse
 from subprocess import PIPE, STDOUT
 
-from harness import CACHE, ROOT, free_port, run, spawn, wait_for
+from harness import CACHE, ROOT, free_port, locked, run, spawn, wait_for
 
 VARIABLES = ["JFS_S3_ENDPOINT", "JFS_S3_ACCESS_KEY", "JFS_S3_SECRET"]
 KEY, SECRET = "tester", "only-for-tests"
@@ -53,6 +53,7 @@ class Store:
         return self
 
 
+@locked("micromamba")
 def installed(package, program):
     home = CACHE / package.replace("=", "-")
     if not (home / "ready").exists():

@@ -8,10 +8,11 @@ source tools/steps.sh
 
 # A new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
 STEPS=(unit simulator quickstart)
-ALL_STEPS=("${STEPS[@]}" browser hadoop s3 determinism upgrade release lint)
-EXTRA_STEPS=("${ALL_STEPS[@]:${#STEPS[@]}}" engines suite coverage)
+# The scenarios include the quickstart.
+ALL_STEPS=(unit simulator browser scenarios determinism upgrade release lint)
+EXTRA_STEPS=("${ALL_STEPS[@]:2}" long)
 # These mostly wait for real processes, so they run beside the steps that compute.
-WAITING_STEPS=(quickstart hadoop s3 engines suite)
+WAITING_STEPS=(quickstart scenarios)
 bin=$work/bin
 
 step_unit() {
@@ -85,42 +86,26 @@ step_upgrade() {
   return "$status"
 }
 
+# install_programs [PROGRAM...]: the four programs, and these.
 install_programs() {
-  local programs=(server/master/namespaced server/data/storaged cli/jindo ots_mock/server/ots_mock)
-  if [[ " ${chosen[*]} " == *" s3 "* ]]; then programs+=(tests/s3/service_test); fi
+  local programs=(server/master/namespaced server/data/storaged cli/jindo ots_mock/server/ots_mock "$@")
   bazel_build "${programs[@]}" && install -D -t "$bin" "${programs[@]/#/bazel-bin/}"
 }
 
-# A real NameNode as the reference of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
-# are fetched if they are missing. Campaigns: tests/hadoop/README.md.
-step_hadoop() {
-  tests/hadoop/setup.sh || return 1
-  counted run_pytest tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
-    tests/compat/test_{client_settings,rollback,snapshot_clients,zones,migration}.py \
-    tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair,nameraft,drain,namenode_keys,appends,snapshots}.py \
-    --seeds=1..2 --operations=400 --seconds=120 --runs=3 --bin="$bin"
-}
+step_quickstart() { tools/quickstart.sh --bin "$bin"; }
 
-step_quickstart() {
-  counted_once tools/quickstart.sh --bin "$bin"
-  if $all; then counted_once tools/quickstart.sh --tablestore --bin "$bin"; fi
-}
-
-# Data servers on a real MinIO. Other stores: pytest-3 tests/compat/test_stores.py --store.
-step_s3() {
+step_scenarios() {
   if ! command -v micromamba > /dev/null; then
     skip "MinIO is installed with micromamba, which is not on the PATH"
     return 0
   fi
-  counted run_pytest tests/compat/test_stores.py tests/integration/test_{cache,locality,one_file}.py --bin="$bin"
+  tests/hadoop/setup.sh && counted tools/checks.py ci --bin "$bin" --jobs 2
 }
 
-# Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.
-step_engines() { counted run_pytest tests/engines --bin="$bin"; }
-step_suite() { counted run_pytest tests/suite --bin="$bin"; }
-
-# Not among the default steps, because it is one more build.
-step_coverage() { counted tools/coverage.py -- "${BAZEL_FLAGS[@]}"; }
+step_long() {
+  tools/setup.sh --hadoop --sdks --packages && install_programs tests/s3/service_test bench/tree_load &&
+    counted tools/checks.py long --bin "$bin"
+}
 
 # clang-format over all files, clang-tidy over all but tests.
 step_lint() { nice tools/lint.sh; }
@@ -132,12 +117,9 @@ declare -A ABOUT=(
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
   [simulator]="a sample of each tier, and the kept scenarios; with --all, ten times as many seeds"
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
-  [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
-  [quickstart]="a real cluster with the stock Hadoop client; with --all, also with Tablestore"
-  [s3]="data servers and mirrors on MinIO, with TLS, a proxy, expiring credentials, a slow line, the cache and racks; needs micromamba"
-  [engines]="YARN, HBase, Flink, Spark, Hive, native clients and Hadoop's Router; runs only if it is named"
-  [suite]="Hadoop's own HDFS tests against real servers; runs only if it is named"
-  [coverage]="the branches of core/ that a fixed sample of simulated runs takes; runs only if it is named"
+  [quickstart]="a real cluster with the stock Hadoop client"
+  [scenarios]="real clusters with Hadoop, Kerberos and MinIO: the group ci of tests/checks.txt; needs micromamba"
+  [long]="all that CI leaves out: sanitizers, fuzzers, engines, Hadoop's suite, packages and long scenarios"
   [lint]="clang-format and clang-tidy"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }
@@ -149,7 +131,9 @@ usage: tools/test.sh [--all] [--conda] [STEP...] [-- BAZEL_FLAG...]
 By default, these steps run:
 $(about "${STEPS[@]}")
 --all, which needs Debian 12, adds these, and fails if a step cannot run:
-$(about "${EXTRA_STEPS[@]}")
+$(about "${ALL_STEPS[@]:2}")
+This one runs only if it is named. It takes hours, needs root, and resumes after an interruption:
+$(about long)
 
 On Debian 12 with root or sudo, it installs the missing packages. Elsewhere, or with --conda, it uses tools/conda.sh.
 It goes on after failures. The last line is 'N passed, N failed'; the exit status is 0 only if nothing failed.
@@ -186,7 +170,11 @@ fi
 for name in unit browser; do
   if [[ " ${chosen[*]} " == *" $name "* ]]; then run_step "$name"; fi
 done
-if ((${#waiting[@]} > 0)); then install_programs; fi
+if [[ " ${waiting[*]} " == *" scenarios "* ]]; then
+  install_programs tests/s3/service_test
+elif ((${#waiting[@]} > 0)); then
+  install_programs
+fi
 # A pipeline, because Ctrl-C would not reach a background job. The output of the waiting steps comes last.
 {
   echo "$BASHPID"

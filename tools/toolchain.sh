@@ -15,6 +15,3 @@ choose_toolchain() {
   if [[ -n ${JFS_CONDA_PREFIX:-} || " $* " =~ \ (-h|--help)\  ]]; then return 0; fi
   if [[ " $* " == *" --conda "* ]] || ! has_system_toolchain; then exec tools/conda.sh "$@"; fi
 }
-
-# On Debian, another interpreter on the PATH would not see Debian's pytest.
-run_pytest() { "${JFS_CONDA_PREFIX:-/usr}/bin/python3" -m pytest "$@"; }
