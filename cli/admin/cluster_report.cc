@@ -8,7 +8,7 @@
 
 #include "cli/common/shown_size.h"
 #include "core/base/concat.h"
-#include "core/blocks/data_server_registry.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/ownership.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/client/java_text.h"

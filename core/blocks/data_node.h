@@ -11,9 +11,9 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/context.h"
-#include "core/blocks/data_server_registry.h"
 #include "core/blocks/drainer.h"
 #include "core/blocks/garbage_collector.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/orphan_cleaner.h"
 #include "core/blocks/replica_recovery.h"
 #include "core/blocks/schedule.h"

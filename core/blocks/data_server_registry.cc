@@ -48,25 +48,6 @@ bool IsServerId(std::string_view id) {
   return IsWord(id, kMaxIdBytes) && id.find(',') == std::string_view::npos;
 }
 
-const char* AdminStateName(AdminState state) {
-  constexpr const char* kNames[] = {"in service", "draining", "drained"};
-  return kNames[static_cast<size_t>(state)];
-}
-
-int DataServerInfo::DistanceTo(const NetworkPlace& place) const {
-  return address == place.address ? 0 : rack == place.rack ? 1 : 2;
-}
-
-bool DataServerInfo::healthy() const {
-  return ready && staging == Staging::kGood &&
-         std::all_of(volumes.begin(), volumes.end(),
-                     [](const VolumeStatus& volume) { return volume.readable && volume.writable; });
-}
-
-bool DataServerInfo::takes_readers() const {
-  return in_service() && std::ranges::all_of(volumes, &VolumeStatus::readable);
-}
-
 absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   for (const auto& [name, text, limit] : {std::tuple("id", &server.id, kMaxIdBytes),
                                           {"address", &server.address, kMaxHostBytes},

@@ -12,11 +12,9 @@
 
 #include "core/blocks/disk.h"
 #include "core/blocks/env.h"
+#include "core/blocks/heartbeat.h"
 
 namespace jfs::blocks {
-
-// How well a server can keep new replicas: as well as its best disk.
-enum class Staging : uint8_t { kGood = 0, kSlow = 1, kNone = 2 };
 
 // Which staging disks of a server work, and which of them gets the next replica. Any thread may
 // call any function. Only Choose and Check touch a disk.

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/context.h"
-#include "core/blocks/data_server_registry.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/master_protocol.h"
 #include "core/blocks/pipeline.h"
 #include "core/blocks/replica_map.h"

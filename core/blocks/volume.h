@@ -12,8 +12,8 @@
 #include "absl/status/status.h"
 
 #include "core/blocks/charter_board.h"
-#include "core/blocks/data_server_registry.h"
 #include "core/blocks/env.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/master_link.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/object_store.h"

@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/cache_reports.h"
-#include "core/blocks/data_server_registry.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/master_protocol.h"
 #include "core/import/batch_queue.h"
 #include "core/ns/request.h"

@@ -7,7 +7,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/blocks/data_server_registry.h"
+#include "core/blocks/heartbeat.h"
 #include "os/posix.h"
 #include "os/subprocess.h"
 #include "spdlog/spdlog.h"
