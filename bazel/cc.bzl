@@ -4,7 +4,7 @@ Linking: our own code is static and the system's libraries are shared. No shared
 saves a third of the links, and a test starts faster.
 
 Units: a compiler spends most of its time on headers and templates, the same ones in each file. So several source
-files are compiled as one unit: core/ns as 2 units costs a fifth of what its 44 files cost one by one.
+files are compiled as one unit: core/ns as a few units costs a fifth of what its files cost one by one.
 --config=separate compiles each file by itself, and --config=trees several folders at once (trees.bzl).
 """
 
@@ -80,10 +80,11 @@ def jfs_cc_library(name, srcs = None, hdrs = [], exclude = [], copts = [], deps 
     """A library. Not visibility but tests/rules/layers says which folders may depend on which.
 
     Without `srcs` and `hdrs`, it has all sources and headers of its folder, except tests and the files in `exclude`.
+    That includes the subfolders without a BUILD.bazel.
     """
     if srcs == None and not hdrs:
-        srcs = native.glob(["*.cc"], exclude = ["*_test.cc"] + exclude)
-        hdrs = native.glob(["*.h"], exclude = exclude)
+        srcs = native.glob(["**/*.cc"], exclude = ["**/*_test.cc"] + exclude)
+        hdrs = native.glob(["**/*.h"], exclude = exclude)
     native.cc_library(
         name = name,
         visibility = ["//visibility:public"],
@@ -126,7 +127,7 @@ def jfs_cc_test(name, srcs = None, copts = [], deps = [], size = "small", main =
     native.cc_test(
         name = name,
         # .bazelrc does not optimize *_test.cc.
-        srcs = _units(name, srcs or native.glob(["*_test.cc"]), "_test"),
+        srcs = _units(name, srcs or native.glob(["**/*_test.cc"]), "_test"),
         size = size,
         **dict(kwargs, **_compile("testing", copts, _linked(name, deps, True)))
     )

@@ -53,7 +53,7 @@ def main(work_tree, commit):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(move(text), encoding="utf-8")
         if path.suffix == ".cc":
-            units.setdefault(path.parent.name, []).append(f'#include "{path}"\n')
+            units.setdefault("_".join(path.parent.parts[2:]), []).append(f'#include "{path}"\n')
     # One unit for each folder, as in bazel/cc.bzl.
     for folder, includes in units.items():
         pathlib.Path(f"{folder}_unit.cc").write_text("".join(includes), encoding="utf-8")

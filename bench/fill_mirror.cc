@@ -21,12 +21,12 @@
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
 #include "core/kv/memory_store.h"
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/tables.h"
-#include "core/ns/codec.h"
-#include "core/ns/keys.h"
-#include "core/ns/mirror_record.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/tables.h"
+#include "core/ns/api/codec.h"
 #include "core/ns/namespace.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/mirror_record.h"
 #include "storage/tablestore/client.h"
 
 // Writes the sealed mirror of a large tree into an empty instance of Tablestore, for

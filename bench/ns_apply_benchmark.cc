@@ -8,7 +8,7 @@
 
 #include "core/base/check.h"
 #include "core/kv/memory_store.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 #include "core/ns/namespace.h"
 
 // Measures the time to apply one replicated command: to decode it, to execute it in the namespace,

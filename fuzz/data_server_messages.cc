@@ -8,12 +8,12 @@
 
 #include "core/base/check.h"
 #include "core/blocks/block_token.h"
-#include "core/blocks/cache_file.h"
 #include "core/blocks/local_block.h"
 #include "core/blocks/master_protocol.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/ownership.h"
-#include "core/blocks/sync_journal.h"
+#include "core/data_node/cache/cache_file.h"
+#include "core/data_node/replicas/sync_journal.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/base/check.h"
-#include "core/ns/encryption.h"
+#include "core/ns/api/encryption.h"
 #include "storage/kms/kms_protocol.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

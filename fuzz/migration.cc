@@ -1,7 +1,7 @@
 // The steps of a migration, applied to a namespace that must stay consistent. The input is a series
 // of steps: the number of each, and its record with a length before it.
 
-#include "core/ns/migration.h"
+#include "core/ns/api/migration.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -19,9 +19,9 @@
 #include "core/base/check.h"
 #include "core/base/codec.h"
 #include "core/mirror/journal.h"
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/run_reader.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/run_reader.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "core/ots/row.h"
 
 namespace jfs::mirror {

@@ -9,7 +9,7 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/node/snapshot_wire.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string bytes(reinterpret_cast<const char*>(data), size);

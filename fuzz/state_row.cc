@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "core/base/check.h"
-#include "core/ns/event_log.h"
-#include "core/ns/loaded_row.h"
-#include "core/ns/snapshot_rows.h"
+#include "core/ns/recovery/loaded_row.h"
+#include "core/ns/rows/snapshot_rows.h"
+#include "core/ns/tables/event_log.h"
 
 namespace {
 

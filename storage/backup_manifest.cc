@@ -14,7 +14,7 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "os/posix.h"
 
 namespace jfs::storage {

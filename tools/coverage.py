@@ -20,6 +20,8 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+# The simulator runs these folders together, so they share one floor.
+COUNTED_WITH = {"core/block_manager": "core/blocks", "core/data_node": "core/blocks"}
 FLOORS = ROOT / "sim/testdata/coverage.txt"
 BAZEL = shlex.split(os.environ.get("BAZEL", "bazel"))
 PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cli:jindo_main"
@@ -176,7 +178,8 @@ def summarize(counts):
     """Returns {folder: (outcomes taken, outcomes)}. Each condition has two outcomes."""
     totals = collections.defaultdict(lambda: (0, 0))
     for branch, both in counts.items():
-        for folder in ("/".join(branch.file.split("/")[:2]), "core"):
+        own = "/".join(branch.file.split("/")[:2])
+        for folder in (COUNTED_WITH.get(own, own), "core"):
             totals[folder] = (totals[folder][0] + sum(map(bool, both)), totals[folder][1] + 2)
     return dict(sorted(totals.items(), key=lambda item: (item[0] == "core", item[0])))
 

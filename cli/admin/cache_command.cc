@@ -16,7 +16,7 @@
 #include "cli/common/shown_size.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/storage_policy.h"
+#include "core/ns/api/storage_policy.h"
 #include "net/hdfs/client/connection_pool.h"
 #include "net/hdfs/client/data_servers.h"
 #include "net/hdfs/client/java_text.h"

@@ -15,7 +15,7 @@
 #include "cli/common/complain.h"
 #include "cli/common/print_json.h"
 #include "core/base/concat.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"

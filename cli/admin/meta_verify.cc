@@ -19,7 +19,7 @@
 #include "cli/common/print_json.h"
 #include "core/base/concat.h"
 #include "core/mirror/position.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"

@@ -10,9 +10,9 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
-#include "core/ns/permission.h"
-#include "core/ns/rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/permission.h"
 
 namespace jfs::cli {
 namespace {

@@ -13,7 +13,7 @@
 #include "absl/time/time.h"
 
 #include "core/kv/view.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/records.h"
 
 // Turns the rows of a master's state into lines of text. docs/operating/audit.md describes both
 // formats.

@@ -8,7 +8,7 @@
 
 #include "core/base/concat.h"
 #include "core/history/find_namespace.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 #include "core/ns/testing/test_world.h"
 
 namespace jfs::cli {

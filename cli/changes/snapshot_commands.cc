@@ -14,7 +14,7 @@
 #include "cli/common/print_json.h"
 #include "cli/common/shown_size.h"
 #include "cli/common/target.h"
-#include "cli/fs/text_table.h"
+#include "cli/fs/text/text_table.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/client/trash_roots.h"

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/fs/command.h"
-#include "cli/fs/commands.h"
+#include "cli/fs/commands/command.h"
+#include "cli/fs/commands/commands.h"
 #include "cli/fs/help_texts.h"
 #include "core/base/concat.h"
 #include "net/hdfs/result.h"

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "cli/fs/command_arguments.h"
-#include "cli/fs/session.h"
+#include "cli/fs/files/session.h"
+#include "cli/fs/text/command_arguments.h"
 
 namespace jfs::cli {
 

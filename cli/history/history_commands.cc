@@ -24,7 +24,7 @@
 #include "core/history/deleted_rows.h"
 #include "core/history/path_history.h"
 #include "core/mirror/position.h"
-#include "core/ns/permission.h"
+#include "core/ns/tree/permission.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/jindo/proto/jindo.pb.h"

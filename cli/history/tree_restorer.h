@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/kv/view.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 

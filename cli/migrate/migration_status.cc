@@ -10,7 +10,7 @@
 #include "cli/common/shown_size.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/migration.h"
+#include "core/ns/api/migration.h"
 
 namespace jfs::cli {
 namespace {

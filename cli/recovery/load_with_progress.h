@@ -8,7 +8,7 @@
 
 #include "cli/common/print_json.h"
 #include "cli/common/service.h"
-#include "core/node/offline_recovery.h"
+#include "core/node/startup/offline_recovery.h"
 #include "server/master/config/mirror_config.h"
 
 namespace jfs::cli {

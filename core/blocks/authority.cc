@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/ns/records.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::blocks {
 

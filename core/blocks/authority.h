@@ -8,7 +8,7 @@
 #include "core/base/planted_bug.h"
 #include "core/blocks/open_block.h"
 #include "core/blocks/ownership.h"
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 
 // What may be destroyed on the word of a state. Garbage collection, the orphan search, block
 // recovery, the cleanup of replicas and the retention of the mirror all ask here

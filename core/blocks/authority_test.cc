@@ -2,7 +2,7 @@
 
 #include "gtest/gtest.h"
 
-#include "core/ns/records.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::blocks {
 namespace {

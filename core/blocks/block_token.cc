@@ -5,7 +5,7 @@
 
 #include "core/base/codec.h"
 #include "core/blocks/object_format.h"
-#include "core/ns/codec_fields.h"
+#include "core/ns/api/codec_fields.h"
 
 namespace jfs::blocks {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::blocks {
 

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/ns/object.h"
+#include "core/ns/api/object.h"
 
 namespace jfs::blocks {
 

@@ -7,7 +7,7 @@
 
 #include "core/base/time.h"
 #include "core/blocks/ownership.h"
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 
 // What a data server reports to the masters in each heartbeat.
 namespace jfs::blocks {

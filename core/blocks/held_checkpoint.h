@@ -8,7 +8,7 @@
 
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 
 // A backup is a checkpoint of one master's state, together with a hold (ns::HoldObjects) that keeps
 // garbage collection from deleting the objects that the checkpoint names.

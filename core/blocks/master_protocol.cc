@@ -8,7 +8,7 @@
 #include "core/base/codec.h"
 #include "core/base/variant.h"
 #include "core/blocks/block_token.h"
-#include "core/ns/codec_fields.h"
+#include "core/ns/api/codec_fields.h"
 
 namespace jfs::blocks {
 namespace {
@@ -26,7 +26,7 @@ constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>>
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
 
-// One list of fields serves both directions, as in core/ns/codec_fields.h.
+// One list of fields serves both directions, as in core/ns/api/codec_fields.h.
 template <typename Archive, typename T>
 void CallFields(Archive& a, T& call) {
   if constexpr (requires { call.file_id; }) {

@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 // The calls of a data server to the leader of the masters, except heartbeats, which go to all
 // masters. docs/internals/formats/jindo-protocol.md describes the encoding.

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/blocks/sum_format.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 // An object of a block store: the bytes of one extent of a block, unchanged, so that any tool can
 // read them. After them come the CRC-32C of each chunk, and a footer. The format is described in

@@ -7,8 +7,8 @@
 
 #include "core/blocks/object_format.h"
 #include "core/blocks/packet.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 // A block that is being written, as a data server has it. Its bytes are in a local file until they
 // are in an object of the block store. The file only grows. For an append, it begins near the end

@@ -11,7 +11,7 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::blocks {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 
 // Which cluster owns a volume, and how that passes on. After a restore, several clusters can use
 // one volume, and each needs objects that the others have given up. The store itself names the

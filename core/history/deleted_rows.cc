@@ -7,7 +7,7 @@
 #include "absl/container/btree_set.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 
 namespace jfs::history {
 namespace {

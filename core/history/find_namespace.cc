@@ -9,8 +9,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
-#include "core/ns/rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
 
 namespace jfs::history {
 

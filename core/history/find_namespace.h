@@ -6,7 +6,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/kv/view.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::history {
 

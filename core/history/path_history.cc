@@ -8,9 +8,9 @@
 #include "core/base/status_macros.h"
 #include "core/history/find_namespace.h"
 #include "core/kv/memory_store.h"
-#include "core/ns/keys.h"
-#include "core/ns/path.h"
-#include "core/ns/rows.h"
+#include "core/ns/api/path.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
 
 namespace jfs::history {
 namespace {

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/history/kept_journal.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::history {
 

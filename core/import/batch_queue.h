@@ -14,7 +14,7 @@
 #include "core/base/planted_bug.h"
 #include "core/node/io.h"
 #include "core/node/write_weight.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::importer {
 

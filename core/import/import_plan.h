@@ -12,7 +12,7 @@
 #include "core/base/monitor.h"
 #include "core/base/planted_bug.h"
 #include "core/import/walk_visitor.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 // Turns a walk through a local tree into operations. In the end, every directory has the owner,
 // mode and times of its source. Each creation in a directory changes its modification time. So

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "core/base/check.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 
 namespace jfs::node {
 namespace {

@@ -13,8 +13,8 @@
 #include "core/base/bytes.h"
 #include "core/base/time.h"
 #include "core/node/io.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/raft/io.h"
 
 namespace jfs::node {

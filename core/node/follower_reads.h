@@ -12,8 +12,8 @@
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/node/io.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/raft/types.h"
 
 // What a follower needs to answer reads (docs/internals/decisions/0014-follower-reads.md).

@@ -14,7 +14,7 @@
 #include "core/mirror/bucket/slot.h"
 #include "core/mirror/tablestore/tablestore.h"
 #include "core/node/state_rows.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 
 namespace jfs::node {
 namespace {

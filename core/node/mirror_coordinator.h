@@ -21,7 +21,7 @@
 #include "core/node/mirror_setting.h"
 #include "core/node/snapshot_sender.h"
 #include "core/ns/namespace.h"
-#include "core/ns/recount.h"
+#include "core/ns/recovery/recount.h"
 #include "core/raft/types.h"
 
 namespace jfs::node {

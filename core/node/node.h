@@ -13,7 +13,7 @@
 #include "core/base/time.h"
 #include "core/kv/state_store.h"
 #include "core/log/log.h"
-#include "core/mirror/tablestore/follower.h"
+#include "core/mirror/tablestore/reading/follower.h"
 #include "core/node/file_leases.h"
 #include "core/node/follower_reads.h"
 #include "core/node/io.h"

@@ -10,7 +10,7 @@
 
 #include "core/base/identity.h"
 #include "core/node/io.h"
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 
 // The bytes between peers: frames with CRC, and the hello that opens every connection. Format:
 // docs/internals/formats/peer.md.

@@ -7,7 +7,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/overload.h"
-#include "core/ns/codec_fields.h"
+#include "core/ns/api/codec_fields.h"
 #include "core/raft/codec.h"
 
 namespace jfs::node {

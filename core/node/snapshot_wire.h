@@ -12,8 +12,8 @@
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "core/node/mirror_setting.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/raft/message.h"
 
 // The payloads of frames between masters: Raft messages, the transfer of snapshots, and the mirror

@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "core/ns/keys.h"
-#include "core/ns/mirror_record.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/mirror_record.h"
 
 namespace jfs::node {
 

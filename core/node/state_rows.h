@@ -9,7 +9,7 @@
 
 #include "core/kv/view.h"
 #include "core/mirror/io.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::node {
 

@@ -4,7 +4,7 @@
 #include "gtest/gtest.h"
 
 #include "core/node/testing/test_cluster.h"
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 
 namespace jfs::node {
 namespace {

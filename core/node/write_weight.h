@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::node {
 

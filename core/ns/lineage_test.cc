@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/keys.h"
 #include "core/ns/namespace.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "core/ns/testing/test_mirror.h"
 #include "core/ns/testing/test_world.h"
 

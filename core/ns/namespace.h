@@ -14,13 +14,13 @@
 #include "core/base/planted_bug.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
-#include "core/ns/authority_record.h"
-#include "core/ns/fsck.h"             // part of what callers get
-#include "core/ns/mirror_record.h"    // part of what callers get
-#include "core/ns/recovery_record.h"  // part of what callers get
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
-#include "core/ns/subtree_check.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
+#include "core/ns/recovery/fsck.h"             // part of what callers get
+#include "core/ns/rows/authority_record.h"
+#include "core/ns/rows/mirror_record.h"    // part of what callers get
+#include "core/ns/rows/recovery_record.h"  // part of what callers get
+#include "core/ns/tree/subtree_check.h"
 
 namespace jfs::ns {
 

@@ -11,8 +11,8 @@
 
 #include "core/base/random.h"
 #include "core/kv/overlay.h"
-#include "core/ns/codec.h"
-#include "core/ns/error_text.h"
+#include "core/ns/api/codec.h"
+#include "core/ns/api/error_text.h"
 #include "core/ns/testing/test_mirror.h"
 #include "core/ns/testing/test_world.h"
 

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "core/kv/watched/watched_view.h"
-#include "core/ns/codec.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/ns/api/codec.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "core/ns/testing/test_world.h"
 
 // Remembered calls, positions, and the two kinds of time.

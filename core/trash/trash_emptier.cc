@@ -5,9 +5,9 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "core/ns/error_text.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/ns/api/error_text.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "core/trash/checkpoint_name.h"
 
 namespace jfs::trash {

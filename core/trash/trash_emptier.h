@@ -13,8 +13,8 @@
 #include "core/base/planted_bug.h"
 #include "core/kv/view.h"
 #include "core/node/io.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::trash {
 

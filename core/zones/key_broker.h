@@ -13,7 +13,7 @@
 #include "core/base/event.h"
 #include "core/base/planted_bug.h"
 #include "core/node/io.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "core/zones/kms.h"
 
 namespace jfs::zones {

@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/ns/encryption.h"
+#include "core/ns/api/encryption.h"
 
 namespace jfs::zones {
 

@@ -11,7 +11,7 @@
 #include "core/base/event.h"
 #include "core/base/planted_bug.h"
 #include "core/node/io.h"
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "core/zones/kms.h"
 
 namespace jfs::zones {

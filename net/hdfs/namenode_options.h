@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/ns/storage_policy.h"
+#include "core/ns/api/storage_policy.h"
 
 namespace jfs::net {
 

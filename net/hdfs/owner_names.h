@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::net {
 

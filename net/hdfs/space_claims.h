@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::net {
 

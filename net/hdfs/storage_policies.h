@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/ns/storage_policy.h"
+#include "core/ns/api/storage_policy.h"
 
 namespace jfs::net {
 

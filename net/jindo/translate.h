@@ -12,7 +12,7 @@
 #include "core/blocks/heartbeat.h"
 #include "core/blocks/master_protocol.h"
 #include "core/import/batch_queue.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/jindo/proto/jindo.pb.h"
 
 // Translates messages of the jindo protocol to operations of the namespace. Format:

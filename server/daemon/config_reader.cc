@@ -8,7 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/namespace_name.h"
+#include "core/ns/api/namespace_name.h"
 #include "os/memory_limit.h"
 #include "server/daemon/units.h"
 

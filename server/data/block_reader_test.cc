@@ -1,4 +1,4 @@
-#include "core/blocks/block_reader.h"
+#include "core/data_node/pipeline/block_reader.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -9,7 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-#include "core/blocks/data_node.h"
+#include "core/data_node/data_node.h"
 #include "net/event_loop.h"
 #include "net/http/status_server.h"
 #include "server/daemon/program.h"

@@ -3,8 +3,8 @@
 
 #include "gtest/gtest.h"
 
-#include "core/blocks/block_reader.h"
 #include "core/blocks/block_token.h"
+#include "core/data_node/pipeline/block_reader.h"
 #include "os/testing/temporary_directory.h"
 #include "server/data/testing/fake_masters.h"
 #include "server/data/testing/local_node.h"

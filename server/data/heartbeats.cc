@@ -6,7 +6,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/translate.h"
 #include "os/version.h"

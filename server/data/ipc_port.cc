@@ -5,8 +5,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/version.h"
-#include "core/blocks/block_reader.h"
-#include "core/blocks/drainer.h"
+#include "core/data_node/maintenance/drainer.h"
+#include "core/data_node/pipeline/block_reader.h"
 #include "net/hdfs/proto/client_datanode.pb.h"
 #include "net/hdfs/rpc/block_access.h"
 #include "net/hdfs/rpc/ipc_errors.h"

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/base/concat.h"
-#include "core/blocks/volumes.h"
+#include "core/data_node/store/volumes.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/blocks/context.h"
+#include "core/data_node/context/context.h"
 #include "server/data/master_client.h"
 
 namespace jfs::data_server {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/blocks/master_link.h"
+#include "core/data_node/store/master_link.h"
 #include "net/hdfs/rpc/ipc_client.h"
 
 namespace jfs::data_server {

@@ -1,4 +1,4 @@
-#include "core/blocks/orphan_cleaner.h"
+#include "core/data_node/maintenance/orphan_cleaner.h"
 
 #include <deque>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "core/blocks/replica_files.h"
+#include "core/data_node/replicas/replica_files.h"
 
 #include <unistd.h>
 

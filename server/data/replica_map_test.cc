@@ -1,4 +1,4 @@
-#include "core/blocks/replica_map.h"
+#include "core/data_node/replicas/replica_map.h"
 
 #include <atomic>
 #include <filesystem>
@@ -13,7 +13,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "core/blocks/block_reader.h"
+#include "core/data_node/pipeline/block_reader.h"
 #include "os/testing/eventually.h"
 #include "os/testing/temporary_directory.h"
 #include "server/data/posix_disk.h"

@@ -1,4 +1,4 @@
-#include "core/blocks/replica_recovery.h"
+#include "core/data_node/maintenance/replica_recovery.h"
 
 #include <filesystem>
 #include <optional>

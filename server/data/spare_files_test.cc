@@ -1,10 +1,10 @@
-#include "core/blocks/spare_files.h"
+#include "core/data_node/replicas/spare_files.h"
 
 #include <filesystem>
 
 #include "gtest/gtest.h"
 
-#include "core/blocks/replica_map.h"
+#include "core/data_node/replicas/replica_map.h"
 #include "os/testing/temporary_directory.h"
 #include "server/data/posix_disk.h"
 #include "server/data/testing/staged_writes.h"

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/blocks/volume.h"
+#include "core/data_node/store/volume.h"
 #include "server/data/config/config.h"
 
 namespace jfs::data_server {

@@ -1,4 +1,4 @@
-#include "core/blocks/volumes.h"
+#include "core/data_node/store/volumes.h"
 
 #include <filesystem>
 #include <string>

@@ -12,7 +12,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/node/journal_node.h"
+#include "core/node/backends/journal_node.h"
 #include "os/posix.h"
 #include "server/master/config/storage_options.h"
 #include "spdlog/spdlog.h"

@@ -6,8 +6,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/node/factory.h"
-#include "core/node/settings_agreement.h"
+#include "core/node/backends/factory.h"
+#include "core/node/raft/settings_agreement.h"
 #include "os/wall_clock.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/storage_options.h"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/blocks/data_server_registry.h"
+#include "core/block_manager/data_server_registry.h"
 #include "net/http/status_server.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "server/master/config/config.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
-#include "core/ns/path.h"
+#include "core/ns/api/path.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/hdfs/rpc/ipc_errors.h"

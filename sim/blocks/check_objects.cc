@@ -11,8 +11,8 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/blocks/object_format.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "core/kv/memory_store.h"
-#include "core/ns/query.h"
+#include "core/ns/api/query.h"
 #include "sim/block_store/block_store.h"
 
 namespace jfs::sim {

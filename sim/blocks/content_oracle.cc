@@ -8,7 +8,7 @@
 #include "core/base/hash.h"
 #include "core/base/overload.h"
 #include "core/blocks/ownership.h"
-#include "core/ns/server_list.h"
+#include "core/ns/api/server_list.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

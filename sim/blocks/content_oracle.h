@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/blocks/block_recovery.h"
+#include "core/block_manager/block_recovery.h"
 #include "core/blocks/object_format.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "sim/block_store/block_store.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"

@@ -4,7 +4,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/server_list.h"
+#include "core/ns/api/server_list.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

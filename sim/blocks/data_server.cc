@@ -7,8 +7,8 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/blocks/block_reader.h"
-#include "core/blocks/write_setup.h"
+#include "core/data_node/pipeline/block_reader.h"
+#include "core/data_node/write_setup.h"
 #include "sim/blocks/connect_store.h"
 #include "sim/oracle/violation.h"
 

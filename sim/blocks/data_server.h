@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/blocks/data_node.h"
+#include "core/data_node/data_node.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/content_oracle.h"
 #include "sim/blocks/master_group.h"

@@ -9,7 +9,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
-#include "core/blocks/block_manager.h"
+#include "core/block_manager/block_manager.h"
 #include "core/kv/memory_store.h"
 #include "core/ns/namespace.h"
 

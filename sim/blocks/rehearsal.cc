@@ -6,7 +6,7 @@
 #include "core/base/status_macros.h"
 #include "core/blocks/held_checkpoint.h"
 #include "core/blocks/ownership.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/blocks/content_writer.h"
 #include "sim/blocks/solo_master.h"

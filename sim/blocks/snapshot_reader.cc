@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/base/status_macros.h"
-#include "core/blocks/block_reader.h"
+#include "core/data_node/pipeline/block_reader.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

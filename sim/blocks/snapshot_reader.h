@@ -3,7 +3,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/blocks/file_locator.h"
+#include "core/block_manager/file_locator.h"
 #include "sim/blocks/data_server.h"
 #include "sim/world/dice.h"
 

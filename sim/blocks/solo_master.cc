@@ -6,7 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
 #include "core/kv/write_batch.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 #include "sim/model/text.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"

@@ -6,7 +6,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/blocks/cache_file.h"
+#include "core/data_node/cache/cache_file.h"
 #include "sim/world/threads.h"
 
 namespace jfs::sim {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/blocks/disk.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/world/dice.h"
 #include "sim/world/probes.h"
 

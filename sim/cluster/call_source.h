@@ -6,8 +6,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::sim {
 

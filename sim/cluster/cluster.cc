@@ -9,7 +9,7 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/overload.h"
-#include "core/node/log_conversion.h"
+#include "core/node/startup/log_conversion.h"
 #include "core/ots/exchange.h"
 #include "sim/disk/carry_out.h"
 #include "sim/model/text.h"

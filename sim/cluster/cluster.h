@@ -14,7 +14,7 @@
 
 #include "core/base/identity.h"
 #include "core/node/io.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/cluster/call_source.h"
 #include "sim/cluster/disk_promises.h"
 #include "sim/cluster/painter.h"

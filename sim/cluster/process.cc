@@ -11,8 +11,8 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/random.h"
-#include "core/node/applied_row.h"
-#include "core/node/founding.h"
+#include "core/node/startup/applied_row.h"
+#include "core/node/startup/founding.h"
 #include "sim/disk/carry_out.h"
 #include "sim/oracle/violation.h"
 

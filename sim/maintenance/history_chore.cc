@@ -12,8 +12,8 @@
 #include "core/history/deleted_rows.h"
 #include "core/mirror/bucket/bucket_inspector.h"
 #include "core/mirror/tablestore/tablestore_inspector.h"
-#include "core/ns/keys.h"
-#include "core/ns/rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "core/base/concat.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 #include "sim/blocks/cluster_masters.h"
 #include "sim/oracle/violation.h"
 

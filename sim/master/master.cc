@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/node/factory.h"
+#include "core/node/backends/factory.h"
 
 namespace jfs::sim {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/migration.h"
+#include "core/ns/api/migration.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {

@@ -13,7 +13,7 @@
 #include "core/base/concat.h"
 #include "core/mirror/bucket/layout.h"
 #include "core/mirror/position.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "sim/mirror_store/slot_oracles.h"
 #include "sim/mirror_tier/loading_cluster.h"
 #include "sim/mirror_tier/writing_cluster.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/model/tree.h"
 
 // Access control lists (docs/reference/hdfs-semantics.md, "Access control lists"; recorded answers

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/model/tree.h"
 
 // Paths as clients send them (docs/reference/hdfs-semantics.md, "Paths and names" and "Resolution

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/model/tree.h"
 
 // Checks of permissions (docs/reference/hdfs-semantics.md, "Permissions and the superuser").

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "sim/model/permission.h"
 #include "sim/model/refusal.h"
 #include "sim/model/tokens.h"

@@ -1,7 +1,7 @@
 #ifndef SIM_MODEL_SNAPSHOTS_H_
 #define SIM_MODEL_SNAPSHOTS_H_
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "sim/model/permission.h"
 #include "sim/model/tree.h"
 

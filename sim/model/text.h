@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 // Writes calls and answers as text, for messages, traces and recorded conversations. script.h reads
 // the text of a call again.

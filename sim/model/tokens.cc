@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "sim/model/refusal.h"
 
 namespace jfs::sim::model {

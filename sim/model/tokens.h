@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 namespace jfs::sim::model {
 

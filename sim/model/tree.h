@@ -10,7 +10,7 @@
 
 #include "absl/container/btree_map.h"
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 // A file-system tree that is never changed in place. An edit copies the directories on the way to
 // the root, and shares the rest. So an old root keeps that version of the whole tree.

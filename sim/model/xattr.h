@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <string>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/model/permission.h"
 
 // Extended attributes: who may use which names (docs/reference/hdfs-semantics.md, "Extended

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "sim/model/permission.h"
 #include "sim/model/refusal.h"
 #include "sim/model/tree.h"

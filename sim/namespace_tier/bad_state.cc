@@ -8,7 +8,7 @@
 
 #include "core/base/concat.h"
 #include "core/kv/watched/watched_view.h"
-#include "core/ns/index_rows.h"
+#include "core/ns/rows/index_rows.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

@@ -6,8 +6,8 @@
 
 #include "absl/functional/function_ref.h"
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "sim/model/tree.h"
 
 namespace jfs::sim {

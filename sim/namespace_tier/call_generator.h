@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/random.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/model/reference_namespace.h"
 #include "sim/model/tree.h"
 

@@ -8,7 +8,7 @@
 
 #include "absl/functional/function_ref.h"
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "sim/model/tree.h"
 
 namespace jfs::sim {

@@ -5,9 +5,9 @@
 #include "core/base/check.h"
 #include "core/base/planted_bug.h"
 #include "core/kv/write_batch.h"
-#include "core/ns/codec.h"
-#include "core/ns/index_builder.h"
-#include "core/ns/index_rows.h"
+#include "core/ns/api/codec.h"
+#include "core/ns/rows/index_rows.h"
+#include "core/ns/tables/index_builder.h"
 
 namespace jfs::sim::model {
 

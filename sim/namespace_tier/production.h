@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "core/kv/memory_store.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/ns/namespace.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
 
 // core/ns in a form that can be compared with the model.
 namespace jfs::sim::model {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "core/base/status_macros.h"
-#include "core/blocks/block_reader.h"
-#include "core/blocks/file_locator.h"
-#include "core/ns/server_list.h"
+#include "core/block_manager/file_locator.h"
+#include "core/data_node/pipeline/block_reader.h"
+#include "core/ns/api/server_list.h"
 #include "sim/blocks/snapshot_reader.h"
 
 namespace jfs::sim {

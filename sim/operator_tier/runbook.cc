@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
-#include "core/node/offline_recovery.h"
+#include "core/node/startup/offline_recovery.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

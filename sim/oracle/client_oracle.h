@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "core/node/io.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/oracle/committed_history.h"
 #include "sim/world/probes.h"
 

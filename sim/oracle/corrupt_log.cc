@@ -7,8 +7,8 @@
 
 #include "core/base/concat.h"
 #include "core/log/segment_header.h"
-#include "core/node/founding.h"
-#include "core/node/startup.h"
+#include "core/node/startup/founding.h"
+#include "core/node/startup/startup.h"
 #include "sim/oracle/durability.h"
 #include "sim/oracle/violation.h"
 

@@ -5,7 +5,7 @@
 
 #include "core/base/random.h"
 #include "core/log/log.h"
-#include "core/node/applied_row.h"
+#include "core/node/startup/applied_row.h"
 #include "sim/disk/virtual_disk.h"
 
 namespace jfs::sim {

@@ -7,8 +7,8 @@
 #include "core/base/identity.h"
 #include "core/base/time.h"
 #include "core/node/io.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "sim/oracle/committed_history.h"
 #include "sim/world/probes.h"
 

@@ -7,10 +7,10 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "core/ns/index_rows.h"
-#include "core/ns/keys.h"
-#include "core/ns/mirror_record.h"
-#include "core/ns/replica.h"
+#include "core/ns/recovery/replica.h"
+#include "core/ns/rows/index_rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/mirror_record.h"
 #include "sim/oracle/same_rows.h"
 #include "sim/oracle/violation.h"
 

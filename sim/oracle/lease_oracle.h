@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/time.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/world/fault.h"
 
 namespace jfs::sim {

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/error_text.h"
+#include "core/ns/api/error_text.h"
 #include "sim/model/text.h"
 
 namespace jfs::sim {

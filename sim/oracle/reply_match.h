@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "sim/model/reference_namespace.h"
 
 namespace jfs::sim {

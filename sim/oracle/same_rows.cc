@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 
 namespace jfs::sim {
 

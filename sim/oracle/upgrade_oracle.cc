@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

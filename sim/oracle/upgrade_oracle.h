@@ -6,7 +6,7 @@
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "core/raft/types.h"
 #include "sim/master/master.h"
 #include "sim/oracle/committed_history.h"

@@ -5,7 +5,7 @@
 
 #include "gtest/gtest.h"
 
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 #include "sim/oracle/client_oracle.h"
 #include "sim/oracle/committed_history.h"
 #include "sim/oracle/violation.h"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/node/log_conversion.h"
-#include "core/node/startup.h"
+#include "core/node/startup/log_conversion.h"
+#include "core/node/startup/startup.h"
 #include "core/raft/codec.h"
 
 namespace jfs::sim::raft_tier {

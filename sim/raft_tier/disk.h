@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/node/applied_row.h"
+#include "core/node/startup/applied_row.h"
 #include "core/raft/io.h"
 #include "core/raft/raft.h"
 

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/mirror/position.h"
-#include "core/mirror/tablestore/load_cursor.h"
+#include "core/mirror/tablestore/reading/load_cursor.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/oracle/same_rows.h"
 #include "sim/oracle/violation.h"

@@ -12,8 +12,8 @@
 
 #include "core/mirror/fence.h"
 #include "core/mirror/position.h"
-#include "core/ns/fsck.h"
 #include "core/ns/namespace.h"
+#include "core/ns/recovery/fsck.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/blocks/pipeline_run.h"

@@ -11,7 +11,7 @@
 #include "core/base/hash.h"
 #include "core/base/overload.h"
 #include "core/base/status_macros.h"
-#include "core/node/applied_row.h"
+#include "core/node/startup/applied_row.h"
 #include "sim/state/checkpoint_files.h"
 
 namespace jfs::sim {

@@ -7,7 +7,7 @@
 
 #include "gtest/gtest.h"
 
-#include "core/node/applied_row.h"
+#include "core/node/startup/applied_row.h"
 #include "sim/state/checkpoint_files.h"
 
 namespace jfs::sim {

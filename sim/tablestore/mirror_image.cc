@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/mirror/image.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ots/requests.h"
 #include "sim/oracle/violation.h"

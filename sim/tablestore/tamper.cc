@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "core/base/concat.h"
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "core/ots/requests.h"
 #include "sim/tablestore/mirror_image.h"
 

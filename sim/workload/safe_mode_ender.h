@@ -1,8 +1,8 @@
 #ifndef SIM_WORKLOAD_SAFE_MODE_ENDER_H_
 #define SIM_WORKLOAD_SAFE_MODE_ENDER_H_
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "sim/cluster/call_source.h"
 
 namespace jfs::sim {

@@ -4,8 +4,8 @@
 #include <string>
 #include <variant>
 
-#include "core/ns/reply.h"
-#include "core/ns/user_list.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/user_list.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {

@@ -6,7 +6,7 @@
 
 #include "core/base/planted_bug.h"
 #include "core/base/random.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "sim/cluster/call_source.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"

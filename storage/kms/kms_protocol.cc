@@ -9,7 +9,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/percent_encoding.h"
-#include "core/ns/error_text.h"
+#include "core/ns/api/error_text.h"
 #include "nlohmann/json.hpp"
 
 namespace jfs::storage {

@@ -11,7 +11,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/node/applied_row.h"
+#include "core/node/startup/applied_row.h"
 #include "sim/state/state_device.h"
 #include "storage/state/job_runner.h"
 #include "tests/contracts/contract.h"

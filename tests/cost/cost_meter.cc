@@ -11,7 +11,7 @@
 #include "core/base/concat.h"
 #include "core/base/overload.h"
 #include "core/kv/watched/watched_view.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 
 namespace {
 

@@ -1,6 +1,6 @@
 // Reads a data table with several pages at once: order, requests, memory, and cursors.
 
-#include "core/mirror/tablestore/data_reader.h"
+#include "core/mirror/tablestore/reading/data_reader.h"
 
 #include <algorithm>
 #include <map>
@@ -10,7 +10,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "tests/mirror/virtual_service.h"
 
 namespace jfs::mirror {

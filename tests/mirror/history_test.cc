@@ -13,9 +13,9 @@
 #include "core/history/deleted_rows.h"
 #include "core/history/path_history.h"
 #include "core/mirror/journal.h"
-#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
 #include "core/mirror/tablestore/tablestore_inspector.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 #include "core/ns/testing/test_world.h"
 #include "ots_mock/engine/engine.h"
 

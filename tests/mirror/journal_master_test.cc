@@ -13,8 +13,8 @@
 
 #include "core/base/random.h"
 #include "core/kv/memory_store.h"
-#include "core/node/applied_row.h"
-#include "core/node/factory.h"
+#include "core/node/backends/factory.h"
+#include "core/node/startup/applied_row.h"
 #include "tests/mirror/virtual_service.h"
 
 namespace jfs::node {

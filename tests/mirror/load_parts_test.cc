@@ -5,8 +5,8 @@
 #include "core/mirror/chunk_builder.h"
 #include "core/mirror/fence_watch.h"
 #include "core/mirror/loader.h"
-#include "core/mirror/tablestore/load_cursor.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/reading/load_cursor.h"
+#include "core/mirror/tablestore/rows/tables.h"
 
 namespace jfs::mirror {
 namespace {

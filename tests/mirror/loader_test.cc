@@ -9,8 +9,8 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "ots_mock/engine/faults.h"
 #include "tests/mirror/recovering_cluster.h"
 #include "tests/mirror/virtual_service.h"

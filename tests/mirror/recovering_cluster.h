@@ -11,7 +11,7 @@
 #include "core/base/planted_bug.h"
 #include "core/base/random.h"
 #include "core/mirror/loader.h"
-#include "core/mirror/tablestore/load_cursor.h"
+#include "core/mirror/tablestore/reading/load_cursor.h"
 #include "tests/mirror/virtual_service.h"
 #include "tests/mirror/written_mirror.h"
 

@@ -10,7 +10,7 @@
 #include "core/base/planted_bug.h"
 #include "core/base/random.h"
 #include "core/mirror/fence.h"
-#include "core/mirror/tablestore/run_reader.h"
+#include "core/mirror/tablestore/rows/run_reader.h"
 #include "core/mirror/tablestore/tablestore.h"
 #include "core/mirror/uploader.h"
 #include "tests/mirror/virtual_service.h"

@@ -6,7 +6,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
 
 namespace jfs::mirror {
 

@@ -9,7 +9,7 @@
 #include "core/base/random.h"
 #include "core/mirror/fence.h"
 #include "core/mirror/journal.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "core/outbox/outbox_row.h"
 #include "sim/mirror_tier/outbox_history.h"
 #include "tests/mirror/virtual_service.h"

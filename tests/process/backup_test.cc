@@ -13,8 +13,8 @@
 #include "gtest/gtest.h"
 
 #include "core/base/crc32c.h"
-#include "core/node/applied_row.h"
-#include "core/ns/reply.h"
+#include "core/node/startup/applied_row.h"
+#include "core/ns/api/reply.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "os/testing/temporary_directory.h"

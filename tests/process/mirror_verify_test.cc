@@ -11,8 +11,8 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "core/ots/requests.h"
 #include "os/testing/temporary_directory.h"
 #include "os/wall_clock.h"

@@ -19,7 +19,7 @@
 #include "core/base/check.h"
 #include "core/kv/memory_store.h"
 #include "core/kv/write_batch.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 #include "core/ns/namespace.h"
 #include "net/hdfs/delimited.h"
 #include "net/hdfs/proto/client_namenode.pb.h"

@@ -14,7 +14,7 @@ import org.apache.hadoop.hdfs.protocol.HdfsConstants;
 import org.apache.hadoop.hdfs.protocolPB.PBHelperClient;
 import org.apache.hadoop.hdfs.server.blockmanagement.BlockStoragePolicySuite;
 
-/** Builds a SourceEdit (core/ns/migration.h): the changes of one path by one edit or inode. */
+/** Builds a SourceEdit (core/ns/api/migration.h): the changes of one path by one edit or inode. */
 public final class Edit {
   public enum Contents {
     ALL_BLOCKS,

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.hadoop.thirdparty.protobuf.CodedInputStream;
 import org.apache.hadoop.util.StringUtils;
 
-/** A decoded MigrationPage (core/ns/migration.h). */
+/** A decoded MigrationPage (core/ns/api/migration.h). */
 final class Status {
   enum Phase {
     NONE,

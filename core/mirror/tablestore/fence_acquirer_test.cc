@@ -2,8 +2,8 @@
 
 #include "gtest/gtest.h"
 
+#include "core/mirror/tablestore/rows/terms.h"
 #include "core/mirror/tablestore/tablestore_keeper.h"
-#include "core/mirror/tablestore/terms.h"
 #include "core/mirror/testing/upload_fixture.h"
 
 namespace jfs::mirror {

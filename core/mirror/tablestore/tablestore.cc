@@ -13,11 +13,11 @@
 #include "core/base/concat.h"
 #include "core/base/planted_bug.h"
 #include "core/mirror/chunk_reader.h"
-#include "core/mirror/tablestore/data_reader.h"
-#include "core/mirror/tablestore/journal_reader.h"
+#include "core/mirror/tablestore/reading/data_reader.h"
+#include "core/mirror/tablestore/reading/journal_reader.h"
+#include "core/mirror/tablestore/rows/terms.h"
 #include "core/mirror/tablestore/tablestore_keeper.h"
 #include "core/mirror/tablestore/tablestore_ledger.h"
-#include "core/mirror/tablestore/terms.h"
 #include "core/ots/error.h"
 
 namespace jfs::mirror {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "core/base/status_macros.h"
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/run_reader.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/run_reader.h"
+#include "core/mirror/tablestore/rows/tables.h"
 
 namespace jfs::mirror {
 namespace {

@@ -6,13 +6,13 @@
 
 #include "core/base/planted_bug.h"
 #include "core/mirror/keeper.h"
-#include "core/mirror/tablestore/backfiller.h"
-#include "core/mirror/tablestore/journal_trimmer.h"
-#include "core/mirror/tablestore/old_copies.h"
-#include "core/mirror/tablestore/preparation.h"
-#include "core/mirror/tablestore/table_writer.h"
 #include "core/mirror/tablestore/tablestore_ledger.h"
-#include "core/mirror/tablestore/tombstones.h"
+#include "core/mirror/tablestore/writing/backfiller.h"
+#include "core/mirror/tablestore/writing/journal_trimmer.h"
+#include "core/mirror/tablestore/writing/old_copies.h"
+#include "core/mirror/tablestore/writing/preparation.h"
+#include "core/mirror/tablestore/writing/table_writer.h"
+#include "core/mirror/tablestore/writing/tombstones.h"
 
 namespace jfs::mirror {
 

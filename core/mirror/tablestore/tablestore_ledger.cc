@@ -8,8 +8,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/planted_bug.h"
-#include "core/mirror/tablestore/fence_row.h"
-#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/rows/fence_row.h"
+#include "core/mirror/tablestore/rows/tables.h"
 #include "core/ots/error.h"
 
 namespace jfs::mirror {

@@ -6,7 +6,7 @@
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/mirror/ledger.h"
-#include "core/mirror/tablestore/guarded_write.h"
+#include "core/mirror/tablestore/rows/guarded_write.h"
 
 namespace jfs::mirror {
 

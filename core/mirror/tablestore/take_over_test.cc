@@ -5,7 +5,7 @@
 
 #include "gtest/gtest.h"
 
-#include "core/mirror/tablestore/terms.h"
+#include "core/mirror/tablestore/rows/terms.h"
 
 namespace jfs::mirror {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "gtest/gtest.h"
 
-#include "core/mirror/tablestore/row_batch.h"
+#include "core/mirror/tablestore/rows/row_batch.h"
 #include "core/mirror/testing/upload_fixture.h"
 
 namespace jfs::mirror {

@@ -7,10 +7,10 @@
 
 #include "core/base/check.h"
 #include "core/kv/memory_store.h"
-#include "core/node/applier.h"
+#include "core/node/raft/applier.h"
+#include "core/node/raft/step_context.h"
 #include "core/node/snapshot_wire.h"
-#include "core/node/step_context.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 
 // For tests of the parts of a RaftNode, without Raft.
 namespace jfs::node {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/log/log.h"
-#include "core/node/applied_row.h"
+#include "core/node/startup/applied_row.h"
 #include "core/raft/codec.h"
 #include "core/raft/types.h"
 

@@ -17,11 +17,11 @@
 #include "core/base/overload.h"
 #include "core/kv/memory_store.h"
 #include "core/log/testing/memory_disk.h"
-#include "core/node/applied_row.h"
-#include "core/node/factory.h"
-#include "core/node/founding.h"
+#include "core/node/backends/factory.h"
 #include "core/node/node.h"
 #include "core/node/snapshot_wire.h"
+#include "core/node/startup/applied_row.h"
+#include "core/node/startup/founding.h"
 
 // A few masters on devices that never fail. Only processes die here; the simulator tests all other
 // faults.

@@ -4,16 +4,16 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/api/server_list.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/server_list.h"
-#include "core/ns/tree_changes.h"
-#include "core/ns/zones.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/zones.h"
 
 // Append and truncate: calls that open an existing file.
 namespace jfs::ns {

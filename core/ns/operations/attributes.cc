@@ -3,11 +3,11 @@
 #include <variant>
 
 #include "core/base/status_macros.h"
-#include "core/ns/acl.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/tree/acl.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
 
 namespace jfs::ns {
 namespace {

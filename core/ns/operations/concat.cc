@@ -8,14 +8,14 @@
 #include "absl/strings/match.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
-#include "core/ns/zones.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "core/base/random.h"
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/resolve.h"
-#include "core/ns/rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/resolve.h"
 
 namespace jfs::ns {
 namespace {

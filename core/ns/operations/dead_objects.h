@@ -1,7 +1,7 @@
 #ifndef CORE_NS_OPERATIONS_DEAD_OBJECTS_H_
 #define CORE_NS_OPERATIONS_DEAD_OBJECTS_H_
 
-#include "core/ns/state.h"
+#include "core/ns/tree/state.h"
 
 namespace jfs::ns {
 

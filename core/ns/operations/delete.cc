@@ -1,12 +1,12 @@
 #include <optional>
 #include <utility>
 
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/operations/snapshot_roots.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/subtree_check.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/subtree_check.h"
+#include "core/ns/tree/tree_changes.h"
 
 namespace jfs::ns {
 

@@ -8,11 +8,11 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/retired_objects.h"
-#include "core/ns/tree_changes.h"
-#include "core/ns/xattr_rows.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/retired_objects.h"
+#include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/xattr_rows.h"
 
 namespace jfs::ns {
 namespace {

@@ -8,10 +8,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/concat.h"
-#include "core/ns/migration.h"
+#include "core/ns/api/migration.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
 
 namespace jfs::ns {
 

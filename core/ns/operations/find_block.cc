@@ -5,17 +5,17 @@
 #include <vector>
 
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
-#include "core/ns/inode_locator.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/reserved_path.h"
-#include "core/ns/resolve.h"
-#include "core/ns/retired_objects.h"
-#include "core/ns/rows.h"
-#include "core/ns/snapshot_view.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tables/inode_locator.h"
+#include "core/ns/tables/snapshot_view.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/reserved_path.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/retired_objects.h"
 
 namespace jfs::ns {
 namespace {

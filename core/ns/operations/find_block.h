@@ -8,8 +8,8 @@
 #include "absl/status/statusor.h"
 
 #include "core/kv/view.h"
-#include "core/ns/records.h"
-#include "core/ns/state.h"
+#include "core/ns/rows/records.h"
+#include "core/ns/tree/state.h"
 
 // Finds files and blocks by their ids, in any namespace.
 namespace jfs::ns {

@@ -7,18 +7,18 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
+#include "core/ns/api/path.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/path.h"
-#include "core/ns/refusal.h"
-#include "core/ns/reserved_path.h"
-#include "core/ns/resolve.h"
-#include "core/ns/rows.h"
-#include "core/ns/xattr_rows.h"
-#include "core/ns/xattr_rules.h"
-#include "core/ns/zones.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/reserved_path.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/xattr_rows.h"
+#include "core/ns/tree/xattr_rules.h"
+#include "core/ns/tree/zones.h"
 
 // Queries about one file: where its blocks are, and whether it is being written.
 namespace jfs::ns {

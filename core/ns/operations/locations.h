@@ -6,9 +6,9 @@
 #include "absl/status/statusor.h"
 
 #include "core/kv/view.h"
-#include "core/ns/records.h"
-#include "core/ns/reply.h"
-#include "core/ns/resolve.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/rows/records.h"
+#include "core/ns/tree/resolve.h"
 
 namespace jfs::ns {
 

@@ -5,13 +5,13 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/error_text.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/error_text.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/edit_replayer.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/tree_changes.h"
 
 namespace jfs::ns {
 namespace {

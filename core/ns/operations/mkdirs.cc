@@ -1,9 +1,9 @@
 #include <optional>
 
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
 
 namespace jfs::ns {
 

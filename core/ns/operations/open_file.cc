@@ -5,12 +5,12 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
-#include "core/ns/path.h"
-#include "core/ns/refusal.h"
-#include "core/ns/reserved_path.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/api/path.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/reserved_path.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
 
 namespace jfs::ns {
 

@@ -7,13 +7,13 @@
 
 #include "absl/status/statusor.h"
 
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/permission.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
-#include "core/ns/resolve.h"
-#include "core/ns/rows.h"
-#include "core/ns/state.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/permission.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/state.h"
 
 // Helpers for files that are being written. They find the file that a writer means, change its
 // blocks, and take it away from its writer.

@@ -4,9 +4,9 @@
 #include "absl/status/statusor.h"
 
 #include "core/kv/view.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
-#include "core/ns/state.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
+#include "core/ns/tree/state.h"
 
 namespace jfs::ns {
 

@@ -6,16 +6,16 @@
 #include <vector>
 
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/operations/snapshot_roots.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/reserved_path.h"
-#include "core/ns/resolve.h"
-#include "core/ns/subtree_check.h"
-#include "core/ns/zones.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/reserved_path.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/subtree_check.h"
+#include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
 namespace {

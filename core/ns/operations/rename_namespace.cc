@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/keys.h"
-#include "core/ns/namespace_name.h"
+#include "core/ns/api/namespace_name.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/resolve.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/resolve.h"
 
 namespace jfs::ns {
 namespace {

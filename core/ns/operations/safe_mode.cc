@@ -2,7 +2,7 @@
 
 #include "core/base/overload.h"
 #include "core/ns/operations/open_file.h"
-#include "core/ns/resolve.h"
+#include "core/ns/tree/resolve.h"
 
 namespace jfs::ns {
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 // The texts with which HDFS refuses calls in safe mode.
 namespace jfs::ns {

@@ -3,11 +3,11 @@
 #include <string>
 #include <utility>
 
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
 
 // setQuota and setReplication. The copies of a file count towards quotas.
 namespace jfs::ns {

@@ -8,12 +8,12 @@
 #include "absl/time/time.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/operations/snapshot_roots.h"
-#include "core/ns/refusal.h"
-#include "core/ns/reserved_path.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/reserved_path.h"
 
 namespace jfs::ns {
 namespace {

@@ -11,11 +11,11 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/inode_locator.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/operations/snapshot_roots.h"
-#include "core/ns/refusal.h"
-#include "core/ns/snapshot_view.h"
+#include "core/ns/tables/inode_locator.h"
+#include "core/ns/tables/snapshot_view.h"
 
 namespace jfs::ns {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "core/base/status_macros.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
 
 namespace jfs::ns {
 namespace {

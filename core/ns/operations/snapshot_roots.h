@@ -5,8 +5,8 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/ns/resolve.h"
-#include "core/ns/state.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/state.h"
 
 namespace jfs::ns {
 

@@ -8,18 +8,18 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/api/server_list.h"
 #include "core/ns/operations/edit_replayer.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/retired_objects.h"
-#include "core/ns/rows.h"
-#include "core/ns/server_list.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/retired_objects.h"
+#include "core/ns/tree/tree_changes.h"
 
 // Calls of data servers: which blocks are stored, which objects are corrupt, and which are deleted.
 namespace jfs::ns {

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/resolve.h"
+#include "core/ns/tree/resolve.h"
 
 namespace jfs::ns {
 namespace {

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
 #include "core/ns/operations/dead_objects.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/resolve.h"
-#include "core/ns/rows.h"
-#include "core/ns/snapshot_rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/rows/snapshot_rows.h"
+#include "core/ns/tree/resolve.h"
 
 namespace jfs::ns {
 namespace {

@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/ns/operations/operations.h"
-#include "core/ns/resolve.h"
+#include "core/ns/tree/resolve.h"
 
 // Calls about volumes: where the contents of each namespace are stored.
 namespace jfs::ns {

@@ -6,15 +6,15 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/api/server_list.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/server_list.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
 
 // The calls that a writer makes after create or append: blocks, and the end of writing. Also the
 // ways to take a file away from its writer.

@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "core/base/status_macros.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/xattr_rows.h"
-#include "core/ns/xattr_rules.h"
-#include "core/ns/zones.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/xattr_rows.h"
+#include "core/ns/tree/xattr_rules.h"
+#include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
 namespace {

@@ -6,11 +6,11 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/reserved_path.h"
-#include "core/ns/xattr_rows.h"
-#include "core/ns/zones.h"
+#include "core/ns/tree/reserved_path.h"
+#include "core/ns/tree/xattr_rows.h"
+#include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/keys.h"
 
 namespace jfs::ns {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "core/base/random.h"
 #include "core/kv/memory_store.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "core/ns/testing/test_world.h"
 #include "core/outbox/outbox_row.h"
 

@@ -7,9 +7,9 @@
 #include "absl/strings/str_split.h"
 
 #include "core/base/check.h"
-#include "core/ns/codec.h"
-#include "core/ns/error_text.h"
-#include "core/ns/mirror_record.h"
+#include "core/ns/api/codec.h"
+#include "core/ns/api/error_text.h"
+#include "core/ns/rows/mirror_record.h"
 
 namespace jfs::ns {
 namespace {

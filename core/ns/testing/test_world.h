@@ -9,9 +9,9 @@
 
 #include "core/base/planted_bug.h"
 #include "core/kv/memory_store.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/ns/namespace.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
 
 namespace jfs::ns {
 

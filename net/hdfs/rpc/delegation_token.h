@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/ns/token.h"
+#include "core/ns/api/token.h"
 #include "net/hdfs/proto/security.pb.h"
 
 // Delegation tokens in the forms that Hadoop's clients read.

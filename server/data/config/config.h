@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/blocks/context.h"
+#include "core/data_node/context/context.h"
 #include "net/http/auth.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"

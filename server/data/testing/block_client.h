@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/hdfs/transfer/operation.h"
 #include "server/data/testing/data_client.h"
 

@@ -15,9 +15,9 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/blocks/block_manager.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/block_manager/block_manager.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "net/event_loop.h"
 #include "net/hdfs/rpc/ipc_server.h"
 #include "net/socket.h"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <vector>
 
-#include "core/blocks/data_node.h"
+#include "core/data_node/data_node.h"
 #include "os/testing/temporary_directory.h"
 #include "server/data/config/config.h"
 #include "server/data/master_client.h"

@@ -12,7 +12,7 @@
 #include "core/base/check.h"
 #include "core/base/random.h"
 #include "core/blocks/open_block.h"
-#include "core/blocks/replica_files.h"
+#include "core/data_node/replicas/replica_files.h"
 
 // What a writer does with the local files of a block.
 namespace jfs::data_server {

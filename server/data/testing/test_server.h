@@ -10,7 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/event_loop.h"
 #include "os/testing/temporary_directory.h"
 #include "server/data/config/config.h"

@@ -5,7 +5,7 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/blocks/block_reader.h"
+#include "core/data_node/pipeline/block_reader.h"
 #include "core/digest/digest.h"
 #include "net/hdfs/rpc/block_access.h"
 #include "net/hdfs/transfer/answer.h"

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "core/blocks/data_node.h"
+#include "core/data_node/data_node.h"
 #include "server/data/transfer/block_token_verifier.h"
 #include "server/data/transfer/memory_budget.h"
 

@@ -1,4 +1,4 @@
-#include "core/blocks/write_setup.h"
+#include "core/data_node/write_setup.h"
 #include "server/data/transfer/operations.h"
 #include "server/data/transfer/socket_upstream.h"
 

@@ -4,10 +4,10 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/node/applied_row.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
-#include "core/ns/reply.h"
+#include "core/node/startup/applied_row.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::master {

@@ -11,9 +11,9 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/kv/write_batch.h"
-#include "core/node/applied_row.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/node/startup/applied_row.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "os/testing/temporary_directory.h"
 
 namespace jfs::master {

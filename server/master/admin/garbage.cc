@@ -6,10 +6,10 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/block_manager/volume_health.h"
 #include "core/blocks/authority.h"
-#include "core/blocks/volume_health.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::master {
 namespace {

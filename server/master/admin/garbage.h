@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 
-#include "core/blocks/block_manager.h"
+#include "core/block_manager/block_manager.h"
 #include "core/kv/view.h"
 #include "core/ns/namespace.h"
 #include "net/jindo/proto/jindo.pb.h"

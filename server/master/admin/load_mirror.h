@@ -6,7 +6,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
-#include "core/node/offline_recovery.h"
+#include "core/node/startup/offline_recovery.h"
 #include "server/master/config/mirror_config.h"
 
 namespace jfs::master {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "core/base/hash.h"
-#include "core/ns/mirror_record.h"
+#include "core/ns/rows/mirror_record.h"
 
 namespace jfs::master {
 

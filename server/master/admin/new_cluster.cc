@@ -20,8 +20,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/node/applied_row.h"
-#include "core/node/founding.h"
+#include "core/node/startup/applied_row.h"
+#include "core/node/startup/founding.h"
 #include "core/ns/namespace.h"
 #include "os/posix.h"
 #include "server/master/config/storage_options.h"

@@ -7,7 +7,7 @@
 #include "absl/strings/str_join.h"
 
 #include "core/base/concat.h"
-#include "core/ns/error_text.h"
+#include "core/ns/api/error_text.h"
 
 namespace jfs::master {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 // What the audit log says about one call. Names of commands, and the choice of their fields, are
 // those of a NameNode 3.5.0. tests/compat/test_records.py compares both. Pure functions.

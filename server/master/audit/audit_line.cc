@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 
-#include "core/ns/permission.h"
+#include "core/ns/tree/permission.h"
 #include "net/utf8.h"
 
 namespace jfs::master {

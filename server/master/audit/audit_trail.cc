@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "core/ns/error_text.h"
+#include "core/ns/api/error_text.h"
 
 namespace jfs::master {
 namespace {

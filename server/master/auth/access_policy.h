@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/ns/user_list.h"
+#include "core/ns/api/user_list.h"
 #include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/host_list.h"

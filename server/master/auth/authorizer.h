@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/hdfs/rpc/ipc_session.h"

@@ -12,7 +12,7 @@
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
-#include "core/blocks/block_manager.h"
+#include "core/block_manager/block_manager.h"
 #include "net/hdfs/namenode_options.h"
 #include "net/socket.h"
 #include "server/daemon/command_line.h"

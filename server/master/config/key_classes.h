@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "server/daemon/config_reader.h"
 #include "server/master/config/config.h"
 

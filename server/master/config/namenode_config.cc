@@ -9,8 +9,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/path.h"
-#include "core/ns/reserved_path.h"
+#include "core/ns/api/path.h"
+#include "core/ns/tree/reserved_path.h"
 #include "net/comma_list.h"
 #include "net/hdfs/storage_policies.h"
 #include "storage/kms/kms_protocol.h"

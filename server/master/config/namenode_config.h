@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/hdfs/namenode_options.h"
 #include "server/daemon/config_reader.h"
 

@@ -9,8 +9,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/node/applied_row.h"
-#include "core/ns/index_builder.h"
+#include "core/node/startup/applied_row.h"
+#include "core/ns/tables/index_builder.h"
 #include "spdlog/spdlog.h"
 #include "storage/free_space.h"
 

@@ -5,8 +5,8 @@
 #include "gtest/gtest.h"
 
 #include "core/kv/memory_store.h"
-#include "core/ns/index_rows.h"
-#include "core/ns/keys.h"
+#include "core/ns/rows/index_rows.h"
+#include "core/ns/rows/keys.h"
 
 namespace jfs::master {
 namespace {

@@ -1,8 +1,8 @@
 // Blocks in answers: who has them, and what data servers must know about them.
 
 #include "core/base/concat.h"
+#include "core/block_manager/file_locator.h"
 #include "core/blocks/block_token.h"
-#include "core/blocks/file_locator.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "core/ns/xattr_rules.h"
+#include "core/ns/tree/xattr_rules.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {

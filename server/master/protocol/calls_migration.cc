@@ -5,7 +5,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
-#include "core/blocks/volume_health.h"
+#include "core/block_manager/volume_health.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {

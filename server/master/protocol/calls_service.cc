@@ -4,7 +4,7 @@
 #include <iterator>
 
 #include "core/base/concat.h"
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {

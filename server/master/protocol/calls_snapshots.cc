@@ -1,7 +1,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/ns/path.h"
+#include "core/ns/api/path.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {

@@ -10,7 +10,7 @@
 #include "absl/strings/match.h"
 
 #include "core/base/concat.h"
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 #include "net/hdfs/storage_policies.h"
 #include "server/master/protocol/calls.h"
 

@@ -9,7 +9,7 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/blocks/block_token.h"
-#include "core/ns/server_list.h"
+#include "core/ns/api/server_list.h"
 #include "server/master/protocol/calls.h"
 #include "server/master/protocol/shortest_pipeline.h"
 

@@ -1,6 +1,6 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "core/ns/error_text.h"
+#include "core/ns/api/error_text.h"
 #include "server/master/protocol/calls.h"
 #include "server/master/protocol/translate.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "core/blocks/block_manager.h"
+#include "core/block_manager/block_manager.h"
 #include "server/master/protocol/translate.h"
 
 namespace jfs::protocol {

@@ -11,9 +11,9 @@
 
 #include "absl/status/statusor.h"
 
-#include "core/blocks/block_manager.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/block_manager/block_manager.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "net/hdfs/namenode_options.h"
 #include "net/hdfs/proto/security.pb.h"
 #include "net/hdfs/rpc/block_access.h"

@@ -8,7 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "core/ns/feature_level.h"
+#include "core/ns/api/feature_level.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "server/master/protocol/testing/translate_testing.h"
 

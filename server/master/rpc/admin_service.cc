@@ -8,10 +8,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/concat.h"
+#include "core/block_manager/volume_health.h"
 #include "core/blocks/block_token.h"
-#include "core/blocks/volume_health.h"
-#include "core/ns/feature_level.h"
-#include "core/ns/migration.h"
+#include "core/ns/api/feature_level.h"
+#include "core/ns/api/migration.h"
 #include "net/event_loop.h"
 #include "net/host_list.h"
 #include "server/master/admin/garbage.h"

@@ -7,9 +7,9 @@
 #include "gtest/gtest.h"
 
 #include "core/kv/write_batch.h"
-#include "core/node/applied_row.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/node/startup/applied_row.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "os/testing/temporary_directory.h"
 #include "server/master/rpc/testing/rpc_testing.h"
 

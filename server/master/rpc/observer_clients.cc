@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/overload.h"
-#include "core/ns/server_list.h"
+#include "core/ns/api/server_list.h"
 
 namespace jfs::master {
 

@@ -7,8 +7,8 @@
 #include "absl/container/flat_hash_set.h"
 
 #include "core/base/time.h"
-#include "core/blocks/data_server_registry.h"
-#include "core/ns/reply.h"
+#include "core/block_manager/data_server_registry.h"
+#include "core/ns/api/reply.h"
 #include "net/hdfs/rpc/ipc_session.h"
 
 namespace jfs::master {

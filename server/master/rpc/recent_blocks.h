@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 
 namespace jfs::master {
 

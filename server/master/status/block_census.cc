@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::master {
 

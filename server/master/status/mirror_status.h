@@ -10,7 +10,7 @@
 
 #include "core/base/time.h"
 #include "core/node/node.h"
-#include "core/ns/reply.h"
+#include "core/ns/api/reply.h"
 #include "net/http/status_server.h"
 #include "storage/mirror/mirror_client.h"
 #include "storage/tablestore/client.h"

@@ -7,8 +7,8 @@
 #include "absl/strings/str_replace.h"
 
 #include "core/base/concat.h"
-#include "core/blocks/volume_health.h"
-#include "core/ns/migration.h"
+#include "core/block_manager/volume_health.h"
+#include "core/ns/api/migration.h"
 #include "net/http/html.h"
 #include "server/master/config/master_set.h"
 

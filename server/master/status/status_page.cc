@@ -7,8 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/blocks/volume_health.h"
-#include "core/ns/migration.h"
+#include "core/block_manager/volume_health.h"
+#include "core/ns/api/migration.h"
 #include "net/event_loop.h"
 #include "os/wall_clock.h"
 #include "server/master/config/master_set.h"

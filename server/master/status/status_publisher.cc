@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/base/concat.h"
-#include "core/node/startup.h"
+#include "core/node/startup/startup.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/status/status_overview.h"
 #include "server/master/status/status_page.h"

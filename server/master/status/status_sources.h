@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/blocks/data_server_registry.h"
+#include "core/block_manager/data_server_registry.h"
 #include "core/node/node.h"
 #include "core/ns/namespace.h"
 #include "net/hdfs/rpc/ipc_server.h"

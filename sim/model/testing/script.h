@@ -4,7 +4,7 @@
 #include <string>
 #include <variant>
 
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 
 // Reads a call from a line of text, so that conversations with a namespace can be written down.
 // text.h writes such lines, and the answers.

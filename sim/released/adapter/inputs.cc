@@ -5,7 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/overload.h"
-#include "core/ns/codec.h"
+#include "core/ns/api/codec.h"
 #include "released/core/ns/codec.h"
 #include "sim/released/adapter/convert.h"
 

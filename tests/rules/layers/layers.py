@@ -78,15 +78,19 @@ class Table:
     def arrow(self, source, target, for_tests):
         """Returns None if `source` may depend on `target` (files or packages), otherwise the reason
         why not."""
-        folder, (below, _, header) = source.rpartition("/")[0], target.rpartition("/")
-        only = self.sees_only.get((folder, below))
-        if only is not None and header not in only:
-            return f"{folder} may include only {', '.join(only)} of {below}"
+        for (folder, below), only in self.sees_only.items():
+            if source.rpartition("/")[0] == folder and target.startswith(below + "/"):
+                header = target.removeprefix(below + "/")
+                if header not in only and not (for_tests and header.startswith("testing")):
+                    return f"{folder} may include only {', '.join(only)} of {below}"
         above, below = self.layer_of(source), self.layer_of(target)
         if above is None:
             return f"{source.split('/')[0]}/ is in no layer of layers.txt"
         if below is None:
             return f"{target} is in no layer of layers.txt"
+        tree, has_testing, _ = f"{target}/".partition("/testing/")
+        if for_tests and has_testing and f"{source}/".startswith(tree + "/"):
+            return None
         if for_tests and not self.is_pure(source + "/"):
             if any(f"{target}/".startswith(double + "/") for double in self.test_doubles):
                 return None

@@ -86,6 +86,12 @@ class PlantedTest(unittest.TestCase):
         self.assert_refused("cli/import/a.cc", double, "cli/import may not depend on server/data")
         self.assert_refused("core/ns/a_test.cc", double, "core/ns may not depend on server/data")
 
+    def test_a_test_may_use_the_support_of_its_own_tree(self):
+        support = '#include "core/ns/testing/b.h"\n'
+        self.assert_allowed("core/ns/rows/a_test.cc", support)
+        self.assert_refused("core/ns/rows/a.cc", support, "core/ns/rows may not depend on core/ns")
+        self.assert_refused("core/kv/a_test.cc", support, "core/kv may not depend on core/ns")
+
     def test_nothing_includes_tests(self):
         self.assert_refused("cli/a.cc", '#include "tests/b.h"\n', "cli may not depend on tests")
 
@@ -132,9 +138,9 @@ class PlantedTest(unittest.TestCase):
         self.assertEqual(layers.check_tree(read_table(), files), [])
 
     def test_the_model_sees_only_data_of_the_namespace(self):
-        self.assert_refused("sim/model/a.cc", '#include "core/ns/state.h"\n', "only reply.h, request.h of core/ns")
-        self.assert_allowed("sim/model/a.cc", '#include "core/ns/request.h"\n')
-        self.assert_allowed("sim/model/testing/a.cc", '#include "core/ns/state.h"\n')
+        self.assert_refused("sim/model/a.cc", '#include "core/ns/tree/state.h"\n', "only api/reply.h, api/request.h of core/ns")
+        self.assert_allowed("sim/model/a.cc", '#include "core/ns/api/request.h"\n')
+        self.assert_allowed("sim/model/testing/a.cc", '#include "core/ns/tree/state.h"\n')
 
     def test_folder_without_a_layer(self):
         self.assert_refused("helpers/a.cc", "", "is in no layer")

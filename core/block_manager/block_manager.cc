@@ -1,0 +1,495 @@
+#include "core/block_manager/block_manager.h"
+
+#include <algorithm>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/hash.h"
+#include "core/blocks/authority.h"
+#include "core/blocks/ownership.h"
+#include "core/ns/api/server_list.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr size_t kMaxListed = 16;  // cached copies of a block
+
+// Limit for the rows behind one response. The server asks again for the rest.
+constexpr uint32_t kMaxListedRows = 10'000;
+constexpr size_t kMaxFavoredBlocks = 20'000;
+
+// Clients send what a reverse lookup gives them, with or without the domain.
+bool IsNameOf(const std::string& host, const DataServerInfo& server) {
+  return (host == "localhost" ? "127.0.0.1" : host) == server.address || host == server.host_name ||
+         host.starts_with(server.host_name + ".") || server.host_name.starts_with(host + ".");
+}
+
+constexpr uint32_t kRecoveriesPerPage = 1'000;
+constexpr size_t kMaxSuspects = 1'000, kSuspectsPerPoll = 16;
+// Servers repeat their reports every second. An older one may be from a process that has ended.
+constexpr Duration kReportLifetime = 5 * kSecond;
+// How long the servers of a cluster may take to come back, one after the other.
+constexpr Duration kRejoinTime = 30 * kSecond;
+// Longer than a failover, so that only recoveries that have ended are dropped.
+constexpr Duration kRecoveryLifetime = 120 * kSecond;
+// A claim or a drain must not take effect long after its operator has given up.
+constexpr Duration kClaimLifetime = 6 * kSecond;
+
+// Returns what an operator may call a server.
+std::vector<std::string> NamesOf(const DataServerInfo& server) {
+  return {server.id, server.host_name, server.address,
+          Concat(server.host_name, ":", server.data_port),
+          Concat(server.address, ":", server.data_port)};
+}
+
+absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
+  return absl::FailedPreconditionError(
+      Concat("This data server belongs to cluster ", ClusterName(theirs), ", but this master to ",
+             ours == 0 ? "a cluster without data" : ClusterName(ours), "."));
+}
+
+}  // namespace
+
+void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
+  cluster_ = volumes.empty() ? 0 : ClusterOf(volumes.front().id);
+  standing_.branch = volumes.empty() ? 0 : volumes.front().branch;
+  volume_tags_.clear();
+  for (const ns::VolumeInfo& volume : volumes) volume_tags_[volume.number] = TagOf(volume.id);
+}
+
+void BlockManager::FollowStanding(const ns::Namespace& state) {
+  standing_ = state.standing();
+  agreed_gone_ = state.setting(ns::kGoneSetting) * kMillisecond;
+  const ns::MirrorRecord mirror = state.mirror().record;
+  oldest_retained_ = {mirror.state == ns::MirrorState::kOn ? mirror.floor.value_or(UINT64_MAX)
+                                                           : UINT64_MAX};
+  // A mirror that has only the writer's new stamp takes its block for complete.
+  if (std::exchange(resumed_blocks_, state.resumed_blocks()) != state.resumed_blocks())
+    awaited_ = {};
+  if (mirror.state != ns::MirrorState::kOn || mirror.whole) {
+    mirrored_stamp_ = UINT64_MAX;
+    awaited_ = {};
+  } else if (mirror.mirrored >= awaited_.sequence) {
+    const Awaited now{state.position().sequence(), standing_.last_stamp};
+    mirrored_stamp_ = mirror.mirrored >= now.sequence ? now.stamp : awaited_.stamp;
+    awaited_ = now;
+  }
+}
+
+bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
+  if (state != nullptr) FollowStanding(*state);
+  if (state == nullptr || state->volume_count() == volume_count()) return false;
+  SetVolumes(state->volumes());
+  if (volume_count() == 0) return false;
+  // A master that has just started must not tell writers that there are no data servers.
+  if (!servers_.exist()) servers_.Expect(now);
+  return true;
+}
+
+// ---- Calls of data servers ----
+
+bool BlockManager::ShowsRollback(const DataServerInfo& server, const ns::Namespace& state) const {
+  return server.cluster == cluster_ && server.seen.branch == standing_.branch &&
+         !DescendsFrom({server.seen.position, server.seen.last_stamp},
+                       Source{state.position(), standing_}.sighting(), state.authority().gaps);
+}
+
+bool BlockManager::IsForeign(uint64_t cluster) const {
+  return cluster != cluster_ && !options_.bugs.Has(PlantedBug::kD32ClusterNotChecked);
+}
+
+absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
+  if (server.cluster != 0 && IsForeign(server.cluster)) {
+    return ForeignCluster(server.cluster, cluster_);
+  }
+  if (server.ready && server.cluster != 0 && server.seen.branch != standing_.branch) {
+    server.ready = false;
+    server.problem = "it still works for the masters of another cluster on this block store";
+  }
+  if (server.admin_state == AdminState::kInService && IsExcluded(server))
+    server.admin_state = AdminState::kDraining;
+  return servers_.Report(std::move(server), now);
+}
+
+absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& request) const {
+  if (request.legacy && standing_.finalized) {
+    return absl::FailedPreconditionError(
+        "This data server is too old for this cluster. Upgrade it.");
+  }
+  const bool joins = std::holds_alternative<ns::OpenVolume>(request.call) && request.cluster == 0;
+  if (!joins && !std::holds_alternative<ns::ListVolumes>(request.call) &&
+      IsForeign(request.cluster)) {
+    return ForeignCluster(request.cluster, cluster_);
+  }
+  return std::visit(
+      [this]<typename Call>(Call call) {
+        if constexpr (requires { call.limit; }) {
+          call.limit = std::clamp<uint32_t>(call.limit, 1, kMaxListedRows);
+        }
+        if constexpr (std::is_same_v<Call, ns::ListDeadObjects>) {
+          call.dead_for_millis = options_.gc_delay / kMillisecond;
+        }
+        if constexpr (std::is_same_v<Call, Poll>) {
+          return Plan(ns::Query(ns::ListBlockRecoveries{call.after, kRecoveriesPerPage}));
+        } else if constexpr (std::is_constructible_v<ns::Query, Call>) {
+          return Plan(ns::Query(std::move(call)));
+        } else {
+          return Plan(ns::Operation(std::move(call)));
+        }
+      },
+      request.call);
+}
+
+MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Reply& reply,
+                                     Micros now) {
+  MasterResponse response{.position = reply.position,
+                          .standing = standing_,
+                          .mirrored_stamp = mirrored_stamp_,
+                          .oldest_retained = oldest_retained_};
+  if (request.legacy) response.standing.reset();
+  std::visit(
+      [&]<typename Value>(const Value& value) {
+        if constexpr (std::is_same_v<Value, ns::BlockRecoveries>) {
+          response.value = Assign(std::get<Poll>(request.call), value, now);
+        } else if constexpr (std::is_constructible_v<MasterResponse::Value, Value>) {
+          response.value = value;
+        }
+      },
+      reply.value);
+  // Earlier data servers cannot decode the flag.
+  if (auto* const state = std::get_if<ns::BlockState>(&response.value))
+    state->block.object.lost &= standing_.extents;
+  return response;
+}
+
+bool BlockManager::IsExcluded(const DataServerInfo& server) const {
+  return !excluded_.empty() &&
+         std::ranges::any_of(NamesOf(server),
+                             [this](const std::string& name) { return excluded_.contains(name); });
+}
+
+Tasks BlockManager::OrdersFor(const std::string& server, Micros now) const {
+  Tasks tasks;
+  const auto order = orders_.find(server);
+  if (order != orders_.end() && now < order->second.second) tasks.order = order->second.first;
+  const DataServerInfo* const known = servers_.Find(server);
+  tasks.excluded = known != nullptr && IsExcluded(*known);
+  for (const DataServerInfo& other : servers_.live()) {
+    if (&other != known && other.takes_replicas()) ++tasks.other_servers;
+  }
+  return tasks;
+}
+
+Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now) {
+  if (now > swept_ + kRecoveryLifetime) {
+    swept_ = now;
+    std::erase_if(recoveries_,
+                  [now](const auto& one) { return now > one.second.polled + kRecoveryLifetime; });
+  }
+  // The store may be that of a living cluster.
+  if (standing_.mode == ns::Standing::Mode::kPast) return {};
+  Tasks tasks = OrdersFor(poll.server, now);
+  // A restart ends a drain, so the next process must not get the order again.
+  orders_.erase(poll.server);
+  tasks.next = listed.next;
+  tasks.maintained = MaintainedBy(poll.server);
+  for (const Tasks::Claim& claim : claims_) {
+    if (now < claims_until_ && std::ranges::count(tasks.maintained, claim.volume) > 0) {
+      tasks.claims.push_back(claim);
+    }
+  }
+  if (standing_.mode == ns::Standing::Mode::kSuperseded) return {.claims = tasks.claims};
+  std::map<ns::BlockId, const ReplicaReport*> reported;
+  for (const ReplicaReport& replica : poll.replicas) reported[replica.block] = &replica;
+
+  for (const ns::BlockState& state : listed.blocks) {
+    Recovery& recovery = recoveries_[state.block.id];
+    if (recovery.generation_stamp != state.block.generation_stamp) {
+      recovery = {.generation_stamp = state.block.generation_stamp, .began = now};
+    }
+    recovery.polled = now;
+    const auto report = reported.find(state.block.id);
+    if (report != reported.end() && report->second->generation_stamp == recovery.generation_stamp) {
+      recovery.reports[poll.server] = {*report->second, now};
+    } else {
+      recovery.reports.erase(poll.server);
+    }
+    std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
+    // It may search the store and copy an object, which not all servers need do.
+    const bool spare = task.has_value() && task->forced && tasks.maintained.empty() &&
+                       std::ranges::count(ns::ServersIn(state.writers), poll.server) == 0;
+    if (task.has_value() && !spare) tasks.recoveries.push_back(*std::move(task));
+  }
+  while (!tasks.maintained.empty() && !suspects_.empty() &&
+         tasks.suspects.size() < kSuspectsPerPoll) {
+    tasks.suspects.push_back(suspects_.extract(suspects_.begin()).value());
+  }
+  return tasks;
+}
+
+std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
+                                                  const ns::BlockState& state,
+                                                  const Recovery& recovery, Micros now) const {
+  const std::vector<std::string> writers = ns::ServersIn(state.writers);
+  std::vector<Participant> pipeline;
+  for (const std::string& writer : writers) {
+    Participant& one = pipeline.emplace_back();
+    one.alive = servers_.FindLive(writer) != nullptr;
+    Micros asked_since = recovery.began;
+    if (const auto report = recovery.reports.find(writer); report != recovery.reports.end()) {
+      asked_since = report->second.at + kReportLifetime;
+      if (now <= asked_since) one.report = report->second.replica;
+    }
+    // A server can send heartbeats, and still be unable to read its disk.
+    if (one.report.has_value()) continue;
+    one.silence = std::max(servers_.SilenceOf(writer), now - asked_since);
+    // After a long outage of all servers, the first one that is back must not end all recoveries.
+    if (one.silence != DataServerRegistry::kForever && now - recovery.began < kRejoinTime) {
+      one.silence = now - asked_since;
+    }
+  }
+  const auto place =
+      static_cast<size_t>(std::find(writers.begin(), writers.end(), server) - writers.begin());
+  const bool writes = place < writers.size();
+  RecoveryTimeouts timeouts = options_.recovery;
+  timeouts.gone = std::max(timeouts.gone, agreed_gone_);
+  const std::optional<RecoveryDecision> decision =
+      DecideRecovery(pipeline, state.stored_bytes(), timeouts, options_.bugs);
+  if (decision.has_value() && decision->store == place) {
+    return RecoveryTask{state, RecoveryTask::Action::kStore, pipeline[place].report->bytes,
+                        decision->forced};
+  }
+  if (decision.has_value() && !decision->store.has_value()) {
+    return RecoveryTask{state, RecoveryTask::Action::kClose, 0, decision->forced};
+  }
+  if (writes) return RecoveryTask{state};
+  return std::nullopt;
+}
+
+// One server for each volume is enough. Several would get in each other's way.
+std::vector<uint32_t> BlockManager::MaintainedBy(const std::string& server) const {
+  std::map<uint32_t, const DataServerInfo*> first;
+  for (const DataServerInfo& one : servers_.live()) {
+    for (const VolumeStatus& volume : one.volumes) {
+      if (one.ready && volume.readable) first.try_emplace(volume.number, &one);
+    }
+    if (one.id >= server) break;
+  }
+  std::vector<uint32_t> volumes;
+  for (const auto& [number, one] : first) {
+    if (one->id == server) volumes.push_back(number);
+  }
+  return volumes;
+}
+
+// ---- Calls of clients ----
+
+std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded, uint64_t sequence,
+                                         const Writer& writer) const {
+  std::vector<const DataServerInfo*> chosen;
+  const auto score = [&](const DataServerInfo& server) {
+    int favor = 0;
+    for (const std::string& node : writer.favored) {
+      // HBase names its region servers, so the host is enough.
+      const std::string host = node.substr(0, node.rfind(':'));
+      if (IsNameOf(host, server))
+        favor = std::max(favor, node == Concat(host, ":", server.data_port) ? 32 : 16);
+    }
+    const bool new_host = std::ranges::none_of(
+        chosen, [&](const DataServerInfo* other) { return other->address == server.address; });
+    const int distance = server.DistanceTo(writer.place);
+    int place = 2 - distance;
+    if (!chosen.empty()) {
+      const bool two_racks = chosen.back()->rack != chosen.front()->rack;
+      place = (server.rack == chosen.back()->rack) == two_racks ? 1 : 0;
+    }
+    return favor + (writer.avoids_local && distance == 0 ? 0 : 8) + (new_host ? 4 : 0) + place;
+  };
+  std::vector<std::string> ids;
+  std::set<std::string> others = excluded;
+  while (chosen.size() < kMaxPipeline) {
+    const DataServerInfo* const server = servers_.ChooseWriter(others, sequence, score);
+    if (server == nullptr) break;
+    // An excluded or full server is better than none.
+    if ((!others.insert(server->id).second || !server->takes_replicas()) && !chosen.empty()) break;
+    chosen.push_back(server);
+    ids.push_back(server->id);
+  }
+  return ns::ServerList(ids);
+}
+
+void BlockManager::NoteFavored(ns::BlockId block, const std::string& pipeline) {
+  favored_[block] = pipeline;
+  if (favored_.size() > kMaxFavoredBlocks) favored_.erase(favored_.begin());
+}
+
+std::vector<const DataServerInfo*> BlockManager::HomesOf(ns::BlockId block, size_t count) const {
+  std::vector<const DataServerInfo*> homes = servers_.RankFor(block, count);
+  const auto pipeline = favored_.find(block);
+  if (pipeline == favored_.end()) return homes;
+  for (const DataServerInfo* const server : servers_.FindReady(ns::ServersIn(pipeline->second))) {
+    if (!server->takes_readers()) continue;
+    std::erase(homes, server);
+    homes.insert(homes.begin(), server);
+  }
+  return homes;
+}
+
+std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
+                                                        const NetworkPlace& reader,
+                                                        bool for_scheduler, size_t count) const {
+  // The largest extent stands for the block.
+  ns::Extent largest = block.object.last();
+  for (const ns::Extent& extent : block.object.base) {
+    if (extent.bytes() > largest.bytes()) largest = extent;
+  }
+  std::vector<const DataServerInfo*> found = servers_.FindReady(caches_.Find(largest.stamp));
+  // Readers at the same distance spread over the copies.
+  const uint64_t spread = HashCombine(Hash64(reader.address), block.id);
+  std::ranges::sort(found, {}, [&](const DataServerInfo* server) {
+    return std::tuple(!server->takes_readers(), server->DistanceTo(reader),
+                      HashCombine(Hash64(server->id), spread));
+  });
+  if (found.size() < (for_scheduler ? 1 : count)) {
+    std::vector<const DataServerInfo*> homes = HomesOf(block.id, count);
+    std::erase_if(homes,
+                  [&](const DataServerInfo* home) { return std::ranges::count(found, home) > 0; });
+    homes.resize(std::min(homes.size(), count - found.size()));
+    std::ranges::stable_sort(homes, {},
+                             [&](const DataServerInfo* home) { return home->DistanceTo(reader); });
+    found.insert(found.end(), homes.begin(), homes.end());
+  }
+  found.resize(std::min(found.size(), for_scheduler ? kMaxListed : count));
+  return found;
+}
+
+BlockManager::Replacement BlockManager::ChooseReplacement(const std::set<std::string>& pipeline,
+                                                          const std::set<std::string>& failed,
+                                                          uint64_t sequence, Micros asked,
+                                                          Micros now) const {
+  // The writer may not know yet that a server has been replaced at its address.
+  std::set<std::string> taken = pipeline;
+  for (const std::string& id : pipeline) {
+    const DataServerInfo* const old = servers_.IsReplaced(id) ? servers_.Find(id) : nullptr;
+    if (old == nullptr) continue;
+    for (const DataServerInfo& one : servers_.live()) {
+      if (one.HasAddressOf(*old)) taken.insert(one.id);
+    }
+  }
+  std::set<std::string> excluded = failed;
+  excluded.insert(taken.begin(), taken.end());
+  const DataServerInfo* const best = servers_.ChooseWriter(excluded, sequence);
+  if (best != nullptr && best->takes_replicas() && !excluded.contains(best->id)) return {best};
+
+  bool expected = !servers_.settled();
+  size_t restarting = 0;
+  for (const std::string& id : failed) {
+    if (servers_.Find(id) == nullptr && servers_.IsRestarting(id)) ++restarting;
+    const DataServerInfo* const server = servers_.FindLive(id);
+    // The operator may take it back into service, or start its successor.
+    if (server != nullptr && server->admin_state != AdminState::kInService) ++restarting;
+    if (server == nullptr || taken.contains(id) || !server->in_service() || !server->healthy() ||
+        asked > server->in_service_since + DataServerRegistry::kAwaited) {
+      continue;
+    }
+    if (server->heard > asked) return {server};
+    expected = expected || now < server->heard + DataServerRegistry::kSettling;
+  }
+  for (const auto* const servers : {&servers_.live(), &servers_.dead()}) {
+    for (const DataServerInfo& server : *servers)
+      restarting += servers_.IsRestarting(server.id) ? 1 : 0;
+  }
+  // The writers of a smaller cluster do not insist on a replacement.
+  return {.expected =
+              expected || (restarting > 0 && servers_.CountReady() + restarting >= kMaxPipeline)};
+}
+
+uint32_t BlockManager::WritersReplication(uint32_t replication) const {
+  size_t servers = 0;
+  for (const auto* const list : {&servers_.live(), &servers_.dead()}) {
+    for (const DataServerInfo& one : *list) {
+      if (servers >= kMaxPipeline) break;
+      if (one.admin_state != AdminState::kInService || one.staging == Staging::kNone) continue;
+      if (list == &servers_.live() || servers_.SilenceOf(one.id) < options_.recovery.gone)
+        ++servers;
+    }
+  }
+  return servers < kMaxPipeline ? 1 : std::min<uint32_t>(replication, kMaxPipeline);
+}
+
+BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const ns::Block& block,
+                                   bool open, ns::StoragePolicy policy) const {
+  BlockToken token{.cluster = cluster_, .ns = ns, .file_id = file, .open = open};
+  if (open) token.generation_stamp = block.generation_stamp;
+  if (!block.object.exists()) return token;
+  token.object = block.object;
+  token.object.lost &= standing_.extents;  // as in Respond
+  token.policy = CachePolicyOf(policy);
+  token.bytes = std::min(block.bytes, block.object.bytes);
+  const auto tag = volume_tags_.find(block.object.volume);
+  if (tag != volume_tags_.end()) token.volume = tag->second;
+  return token;
+}
+
+void BlockManager::Suspect(ns::InodeId file, ns::BlockId block) {
+  if (suspects_.size() < kMaxSuspects) suspects_.insert({file, block});
+}
+
+absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {
+  if (standing_.mode == ns::Standing::Mode::kPast) {
+    return absl::InvalidArgumentError(
+        "A clone, or a cluster in recovery mode, cannot own the block store.");
+  }
+  std::map<uint32_t, VolumeStatus> newest;
+  for (const DataServerInfo& server : servers_.live()) {
+    for (const VolumeStatus& volume : server.volumes) {
+      if (!server.ready || server.seen.branch != standing_.branch ||
+          volume.role == StoreRole::kUnknown)
+        continue;
+      VolumeStatus& known = newest.try_emplace(volume.number, volume).first->second;
+      if (volume.claims > known.claims) known = volume;
+    }
+  }
+  if (newest.empty() && volume_count() > 0) {
+    return absl::FailedPreconditionError(
+        "No data server has opened the block store. Start one, and try again.");
+  }
+  claims_.clear();
+  for (const auto& [number, volume] : newest) {
+    if (volume.role != StoreRole::kOwner) claims_.push_back({number, volume.claims});
+  }
+  claims_until_ = now + kClaimLifetime;
+  return claims_.empty();
+}
+
+absl::StatusOr<const DataServerInfo*> BlockManager::Drain(std::string_view name, bool drains,
+                                                          Micros now) {
+  std::vector<const DataServerInfo*> named;
+  for (const DataServerInfo& server : servers_.live()) {
+    if (std::ranges::count(NamesOf(server), name) > 0) named.push_back(&server);
+  }
+  if (named.size() != 1) {
+    return absl::NotFoundError(
+        Concat(named.empty() ? "No live data server has" : "Several data servers have",
+               " this name. Give ADDRESS:PORT as `nameraft status` shows it."));
+  }
+  const DataServerInfo& server = *named.front();
+  if (!Source{.standing = standing_}.acts())
+    return absl::FailedPreconditionError("This cluster is read-only, and cannot store replicas.");
+  if (!drains && IsExcluded(server))
+    return absl::FailedPreconditionError(
+        "Remove it from dfs.hosts.exclude, and run hdfs dfsadmin -refreshNodes.");
+  if (drains && server.in_service() && servers_.CountReady() == 1)
+    return absl::FailedPreconditionError(
+        "This is the last data server in service. Start another one, or just stop it.");
+  std::erase_if(
+      orders_, [&](const auto& one) { return one.second.second <= now || one.first == server.id; });
+  if (drains == (server.admin_state == AdminState::kInService))
+    orders_[server.id] = {drains ? Tasks::Order::kDrain : Tasks::Order::kResume,
+                          now + kClaimLifetime};
+  return &server;
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,287 @@
+#include "core/data_node/maintenance/drainer.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/data_node/maintenance/replica_cleaner.h"
+#include "core/ns/api/server_list.h"
+
+namespace jfs::blocks {
+namespace {
+
+// In poll intervals. A drain lets busy writers finish their blocks, waits for an evicted one to set
+// up its new pipeline, and for a block recovery or the mirror.
+constexpr Duration kPollsToFinish = 10, kPollsToMove = 2, kPollsToSettle = 4;
+// A server that ends gives up on silent masters, which may have been stopped first.
+constexpr Duration kPollsWithoutMasters = 5;
+// A writer waits 30 s for a server on its own host, and then returns to the rest of its pipeline.
+constexpr Duration kPollsToReturn = 35;
+constexpr size_t kEvacuatedAtOnce = 16;
+
+absl::Status NotExamined() { return absl::UnavailableError("its replicas are being examined"); }
+
+absl::Status Obstacle(bool passes, const char* text) {
+  return passes ? absl::UnavailableError(text) : absl::FailedPreconditionError(text);
+}
+
+}  // namespace
+
+Drainer::Goal Drainer::goal() const {
+  if (leaving_) return Goal::kLeave;
+  if (ordered_ || excluded_) return Goal::kDrain;
+  return evicts_ ? Goal::kEvict : Goal::kServe;
+}
+
+void Drainer::OnTasks(const Tasks& tasks) {
+  const MonitorLock lock(*monitor_);
+  const Goal before = goal();
+  polled_ = context_.env->Now();
+  other_servers_ = tasks.other_servers;
+  excluded_ = tasks.excluded;
+  if (tasks.order != Tasks::Order::kNone) ordered_ = tasks.order == Tasks::Order::kDrain;
+  if (goal() == before) return;
+  context_.env->Log(Env::Severity::kInfo, goal() == Goal::kDrain ? "draining" : "in service again");
+  began_ = polled_;
+  evicted_.clear();
+  result_ = NotExamined();
+  monitor_->NotifyAll();
+}
+
+void Drainer::EvictWriters() {
+  const MonitorLock lock(*monitor_);
+  evicts_ = true;
+  monitor_->NotifyAll();
+}
+
+absl::Status Drainer::Leave(Duration timeout) {
+  {
+    const MonitorLock lock(*monitor_);
+    leaving_ = true;
+    began_ = context_.env->Now();
+    result_ = NotExamined();
+    monitor_->NotifyAll();
+  }
+  // Run may be waiting for the masters or the store.
+  for (const ReplicaMap::Listed& one : context_.replicas->List()) {
+    if (one.has_writer) EvictWriter(Goal::kLeave, one).IgnoreError();
+  }
+  const MonitorLock lock(*monitor_);
+  while (!result_.ok() && !absl::IsFailedPrecondition(result_) && !stopped_) {
+    const Duration poll = context_.options.poll_interval;
+    const Micros silent = std::max(began_ + poll, polled_ + kPollsWithoutMasters * poll);
+    if (context_.env->Now() >= silent) return absl::UnavailableError("no master answers");
+    if (context_.env->Now() >= began_ + timeout) break;
+    monitor_->WaitUntil(std::min(silent, began_ + timeout));
+  }
+  return result_;
+}
+
+bool Drainer::leaving() {
+  const MonitorLock lock(*monitor_);
+  return leaving_;
+}
+
+void Drainer::Stop() {
+  const MonitorLock lock(*monitor_);
+  stopped_ = true;
+  monitor_->NotifyAll();
+}
+
+absl::Status Drainer::Admit(const WriteOperation& operation) {
+  const MonitorLock lock(*monitor_);
+  // A drain fails nobody: the masters may have just chosen this server, or it is the writer's last.
+  const bool evicted = goal() == Goal::kDrain && evicted_.contains(operation.request.block) &&
+                       !operation.may_fan_out();
+  if (!leaving_ && !evicted) return absl::OkStatus();
+  return absl::FailedPreconditionError("this data server goes out of service");
+}
+
+Drainer::Progress Drainer::progress() {
+  const MonitorLock lock(*monitor_);
+  if (!ordered_ && !excluded_) return {};
+  return {result_.ok() ? AdminState::kDrained : AdminState::kDraining, MessageOf(result_)};
+}
+
+bool Drainer::IsWithin(Duration polls) {
+  const MonitorLock lock(*monitor_);
+  return context_.env->Now() < began_ + polls * context_.options.poll_interval;
+}
+
+bool Drainer::AwaitsWriter(ns::BlockId block) {
+  const MonitorLock lock(*monitor_);
+  const auto at = evicted_.find(block);
+  return at != evicted_.end() &&
+         context_.env->Now() < at->second + kPollsToMove * context_.options.poll_interval;
+}
+
+void Drainer::Run() {
+  while (true) {
+    Goal pursued = Goal::kServe;
+    Micros began;
+    {
+      const MonitorLock lock(*monitor_);
+      lock.Await([this] { return stopped_ || goal() != Goal::kServe; });
+      if (stopped_) return;
+      pursued = goal();
+      began = began_;
+      evicts_ = false;
+    }
+    // Writers may be on their way with a pipeline from before the masters knew.
+    const bool early = pursued == Goal::kDrain && IsWithin(kPollsToMove);
+    const bool scanned =
+        std::ranges::all_of(context_.replicas->disks().all(), &DiskHealth::Status::scanned);
+    absl::Status result = EvacuateAll(pursued);
+    const MonitorLock lock(*monitor_);
+    if (goal() != pursued || began_ != began || stopped_) continue;
+    if (early) result.Update(NotExamined());
+    if (pursued == Goal::kLeave && !scanned)
+      result.Update(absl::FailedPreconditionError("a disk cannot be read"));
+    if (result.ok() && !result_.ok()) context_.env->Log(Env::Severity::kInfo, "safe to stop");
+    result_ = std::move(result);
+    monitor_->NotifyAll();
+    monitor_->WaitUntil(context_.env->Now() + context_.options.poll_interval / (leaving_ ? 10 : 1));
+  }
+}
+
+absl::Status Drainer::EvacuateAll(Goal goal) {
+  const std::vector<ReplicaMap::Listed> listed = context_.replicas->List();
+  std::vector<absl::Status> results(listed.size());
+  TaskGroup workers(context_.env);
+  for (size_t first = 0; first < std::min(kEvacuatedAtOnce, listed.size()); ++first) {
+    workers.Run([&, first] {
+      for (size_t i = first; i < listed.size(); i += kEvacuatedAtOnce) {
+        if (listed[i].has_writer) {
+          results[i] = EvictWriter(goal, listed[i]);
+        } else if (listed[i].taken || context_.tasks->stopped()) {
+          results[i] = absl::UnavailableError("it is being stored");
+        } else if (goal != Goal::kEvict) {
+          results[i] = Evacuate(goal, listed[i].block);
+        }
+      }
+    });
+  }
+  workers.Join();
+
+  const auto shown = std::ranges::max_element(results, {}, [](const absl::Status& result) {
+    return result.ok() ? 0 : absl::IsFailedPrecondition(result) ? 1 : 2;
+  });
+  if (shown == results.end() || shown->ok()) return absl::OkStatus();
+  const auto left = std::ranges::count(results, false, &absl::Status::ok);
+  std::string disks;
+  for (const DiskHealth::Status& disk : context_.replicas->disks().all()) {
+    if (disk.slow) disks += "; " + disk.problem();
+  }
+  return {shown->code(),
+          Concat(left, left == 1 ? " replica is" : " replicas are", " left; /.reserved/.inodes/",
+                 listed[shown - results.begin()].block.file_id, ": ", shown->message(), disks)};
+}
+
+absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
+  const OpenBlock& block = replica.block;
+  // It would give up this replica, which may be its last. Its next heartbeat tells it.
+  if (replica.pipeline_broken && goal != Goal::kLeave)
+    return absl::UnavailableError("its writer has yet to replace another server");
+  if (goal == Goal::kDrain && IsWithin(kPollsToFinish))
+    return absl::UnavailableError("it is being written");
+  if (goal != Goal::kLeave) {
+    Source source;
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                         context_.masters->FindBlock(block.file_id, block.id, &source));
+    if (source.standing.mode != ns::Standing::Mode::kLive)
+      return absl::FailedPreconditionError(
+          "its writer cannot move while the masters are read-only");
+    if (block.file_id == 0 || (known.open && known.writers.empty()))
+      return absl::UnavailableError("it is being written");
+    const size_t width = ns::ServersIn(known.writers).size();
+    if (width == 1)
+      return absl::FailedPreconditionError(
+          "its writer has no other replica, and has to end the block");
+    if (const MonitorLock lock(*monitor_);
+        width > other_servers_ && (goal == Goal::kDrain || width > 2))
+      return absl::FailedPreconditionError("no data server can replace this one in its pipeline");
+  }
+  {
+    const MonitorLock lock(*monitor_);
+    if (goal != Goal::kEvict) evicted_[block.id] = context_.env->Now();
+  }
+  context_.replicas->Evict(block.id,
+                           goal == Goal::kEvict ? Eviction::kAsFailure : Eviction::kAsRestart);
+  return absl::UnavailableError("its writer is moving to another server");
+}
+
+absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
+  if (const absl::Status ready = context_.volumes->ready(); !ready.ok())
+    return absl::FailedPreconditionError(ready.message());
+  const ns::Position seen = context_.volumes->seen().position;
+  Source source;
+  JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                       context_.masters->FindBlock(listed.file_id, listed.id, &source));
+  if (source.position < seen) return absl::FailedPreconditionError("the masters have gone back");
+  const uint64_t stamp = listed.generation_stamp;
+  const bool needed =
+      known.open && !known.writers.empty() && source.IsCurrent(stamp, known.block.generation_stamp);
+  if (needed && ns::ServersIn(known.writers).size() > 1 && AwaitsWriter(listed.id))
+    return absl::UnavailableError("its writer is moving to another server");
+  if (goal == Goal::kDrain && known.open && source.IsCurrent(stamp, known.block.generation_stamp) &&
+      !needed && IsWithin(kPollsToReturn)) {
+    const MonitorLock lock(*monitor_);
+    if (!evicted_.contains(listed.id)) return absl::UnavailableError("its writer may come back");
+  }
+  std::optional<ReplicaMap::Claim> claim = context_.replicas->TakeIdle(listed);
+  if (!claim.has_value()) return absl::UnavailableError("it is in use");
+
+  if (!known.open)
+    JFS_RETURN_IF_ERROR(DisposeOfReplica(context_, source, known, /*needs_room=*/false, &*claim));
+  if (!claim->header().has_value()) return absl::OkStatus();
+  if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
+      stamp >= known.block.generation_stamp)
+    return absl::UnavailableError("its bytes are being stored for a snapshot");
+  if (!needed && source.Owns(stamp) && stamp > known.forced_stamp) {
+    return source.MirrorLacks(stamp)
+               ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
+               : absl::OkStatus();
+  }
+  absl::Status result =
+      needed ? StoreOpenBlock(source, known, &*claim)
+             : absl::FailedPreconditionError(
+                   "it may have bytes that its file lacks, or another cluster may need it");
+  if (!needed || goal != Goal::kLeave || !absl::IsFailedPrecondition(result)) return result;
+  // An upload cuts a corrupt replica, all of which an operator may need.
+  if (claim->header()->corrupt) return result;
+  // As a last resort it becomes an orphan, which a block recovery without this server looks for.
+  if (const MonitorLock lock(*monitor_); copied_.contains(listed.id)) return result;
+  JFS_RETURN_IF_ERROR(UploadReplica(context_, &*claim).status());
+  const MonitorLock lock(*monitor_);
+  copied_.insert(listed.id);
+  return result;
+}
+
+absl::Status Drainer::StoreOpenBlock(const Source& source, const ns::BlockState& known,
+                                     ReplicaMap::Claim* claim) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim->Look());
+  const OpenBlock& block = replica->block;
+  if (block.bytes < known.stored_bytes() && !block.corrupt) return absl::OkStatus();
+  if (known.recovering) return Obstacle(IsWithin(kPollsToSettle), "its block is being recovered");
+  // Other servers may have acknowledged bytes that this one has lost.
+  if (replica->restarted || block.corrupt || !source.Owns(block.generation_stamp)) {
+    return absl::FailedPreconditionError(
+        "its writer is gone: run hdfs debug recoverLease, or wait for the lease to expire");
+  }
+  // Earlier builds do not let the writer of a stored block go on.
+  if (!source.standing.finalized)
+    return absl::FailedPreconditionError(
+        "an open block is stored only once the upgrade is finalized");
+  JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context_, claim));
+  const ns::StoreBlock call{block.file_id, block.id, block.generation_stamp, object};
+  const absl::Status told =
+      context_.masters->AskOf<std::monostate>(source.cluster(), call).status();
+  if (told.ok()) context_.env->Count(Event::kOpenBlockStored, 1);
+  // The next pass sees the outcome. After a refusal, the writer has moved or lost its lease.
+  return absl::UnavailableError(told.ok() ? "it is being stored" : told.message());
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,80 @@
+#include "core/data_node/maintenance/replica_cleaner.h"
+
+#include <optional>
+
+#include "core/base/status_macros.h"
+#include "core/data_node/pipeline/block_salvage.h"
+#include "core/data_node/pipeline/replica_uploader.h"
+
+namespace jfs::blocks {
+
+absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Claim* claim) {
+  const OpenBlock block = *claim->header();
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.volume));
+  JFS_RETURN_IF_ERROR(claim->Continue(block));
+  return ReplicaUploader(context, claim, volume).Finish(block);
+}
+
+absl::Status PreserveReplica(const Context& context, const Source& source,
+                             ReplicaMap::Claim* claim) {
+  const OpenBlock block = *claim->header();
+  JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context, claim));
+  // A guest does not know for how long the owner needs it.
+  if (!context.volumes->AuthorityOf(source, block.volume)
+           .MayRemoveReplica(block.generation_stamp)) {
+    return absl::OkStatus();
+  }
+  return context.masters->Tell(ns::DiscardObject{block.id, object});
+}
+
+absl::Status DisposeOfReplica(const Context& context, const Source& source,
+                              const ns::BlockState& known, bool needs_room,
+                              ReplicaMap::Claim* claim) {
+  using Action = Disposal::Action;
+  std::optional<OpenBlock> block = claim->header();
+  if (!block.has_value()) return absl::OkStatus();
+  const Authority authority = context.volumes->AuthorityOf(source, block->volume);
+  // Its length takes a while to find, and seldom matters for this.
+  if (authority.Dispose(*block, known, needs_room).action == Action::kKeep) return absl::OkStatus();
+  const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
+  if (replica.ok() && replica->has_value()) block = (*replica)->block;
+  // The error may pass, and a snapshot may have no other copy.
+  if (!replica.ok() && known.captured_bytes != 0 && !needs_room) return replica.status();
+  if (!replica.ok()) block->corrupt = true;
+  const Disposal disposal = authority.Dispose(*block, known, needs_room);
+  if (disposal.action == Action::kKeep) return absl::OkStatus();
+  // Preserving cuts a corrupt replica, all of which an operator may need.
+  const bool quarantines = disposal.action == Action::kQuarantine;
+  if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
+    JFS_RETURN_IF_ERROR(PreserveReplica(context, source, claim));
+    // The object has added its footer to the file, and may share it.
+    if (quarantines) JFS_RETURN_IF_ERROR(claim->Continue(*block));
+  }
+  if (quarantines) {
+    if (block->prefix.bytes == 0 || !replica.ok()) return claim->Quarantine(known.stored_bytes());
+    JFS_RETURN_IF_ERROR(QuarantineCopy(context, known, claim));
+  }
+  claim->Remove(known.stored_bytes());
+  return absl::OkStatus();
+}
+
+absl::Status CleanReplicas(const Context& context) {
+  const std::vector<OpenBlock> idle = context.replicas->ListIdle(context.options.cleanup_interval);
+  if (idle.empty() || !context.volumes->ready().ok()) return absl::OkStatus();
+  absl::Status problem;
+  for (const OpenBlock& block : idle) {
+    if (context.tasks->stopped()) break;
+    const ns::Position seen = context.volumes->seen().position;
+    Source source;
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                         context.masters->FindBlock(block.file_id, block.id, &source));
+    // The masters have gone back, and the volumes have not noticed it yet.
+    if (source.position < seen) break;
+    std::optional<ReplicaMap::Claim> claim = context.replicas->TakeIdle(block);
+    if (claim.has_value())
+      problem.Update(DisposeOfReplica(context, source, known, /*needs_room=*/false, &*claim));
+  }
+  return problem;
+}
+
+}  // namespace jfs::blocks

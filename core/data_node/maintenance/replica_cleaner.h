@@ -1,0 +1,31 @@
+#ifndef CORE_DATA_NODE_MAINTENANCE_REPLICA_CLEANER_H_
+#define CORE_DATA_NODE_MAINTENANCE_REPLICA_CLEANER_H_
+
+#include "absl/status/status.h"
+
+#include "core/data_node/context/context.h"
+
+// Takes replicas off the staging disks that no writer and no recovery will use. The masters' answer
+// decides, and never a timeout: see Authority.
+namespace jfs::blocks {
+
+// Keeps, removes or quarantines the replica of a claim, if it has one. `source` has given `known`
+// after the replica got its stamp. See Authority::Dispose.
+absl::Status DisposeOfReplica(const Context& context, const Source& source,
+                              const ns::BlockState& known, bool needs_room,
+                              ReplicaMap::Claim* claim);
+
+// Stores the replica of a claim that has looked at it. The masters are not told.
+absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Claim* claim);
+
+// Stores a replica as an object that no file has, where a block recovery after a return to an
+// earlier state finds it (block_salvage.h). REQUIRES: the claim has looked at the replica.
+absl::Status PreserveReplica(const Context& context, const Source& source,
+                             ReplicaMap::Claim* claim);
+
+// Disposes of all replicas that nobody has used for DataNodeOptions::cleanup_interval.
+absl::Status CleanReplicas(const Context& context);
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_DATA_NODE_MAINTENANCE_REPLICA_CLEANER_H_

@@ -1,0 +1,41 @@
+#ifndef CORE_DATA_NODE_STORE_CHARTER_BOARD_H_
+#define CORE_DATA_NODE_STORE_CHARTER_BOARD_H_
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/object_store.h"
+#include "core/blocks/ownership.h"
+
+namespace jfs::blocks {
+
+// The charters of the clusters that use a volume. Errors are those of ObjectStore. One thread at a
+// time.
+class CharterBoard {
+ public:
+  // `folder` ends with a slash. `store` must outlive this object.
+  CharterBoard(ObjectStore* store, std::string folder)
+      : store_(store), folder_(std::move(folder)) {}
+
+  absl::StatusOr<std::vector<PostedCharter>> Read() const;
+  // Replaces the earlier charters of its author. It makes no request if the terms are those of the
+  // last call. `owners` is their number so far, because a new owner clears the board.
+  absl::Status Post(const PostedCharter& charter, size_t owners);
+  // One that stays does no harm: it is outdated, or makes a later owner keep objects longer.
+  void Remove(const std::vector<PostedCharter>& charters) const;
+
+ private:
+  ObjectStore* const store_;
+  const std::string folder_;
+  std::optional<PostedCharter> posted_;
+  size_t owners_ = 0;
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_DATA_NODE_STORE_CHARTER_BOARD_H_

@@ -1,0 +1,79 @@
+#include "core/data_node/store/master_link.h"
+
+#include "core/base/status_macros.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr uint32_t kStampsAtOnce = 256;
+
+}  // namespace
+
+uint64_t MasterLink::cluster() {
+  const MonitorLock lock(*monitor_);
+  return cluster_;
+}
+
+void MasterLink::set_cluster(uint64_t cluster) {
+  const MonitorLock lock(*monitor_);
+  cluster_ = cluster;
+}
+
+Source MasterLink::last_source() {
+  const MonitorLock lock(*monitor_);
+  return last_source_;
+}
+
+absl::StatusOr<MasterResponse> MasterLink::Call(MasterRequest::Call call, Source* source) {
+  JFS_ASSIGN_OR_RETURN(MasterResponse response, masters_->Call({cluster(), std::move(call)}));
+  if (!response.standing.has_value())
+    return absl::InternalError("a master has sent a legacy response");
+  const MonitorLock lock(*monitor_);
+  last_source_ = {response.position, *response.standing, response.mirrored_stamp,
+                  response.oldest_retained};
+  if (source != nullptr) *source = last_source_;
+  return response;
+}
+
+absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
+  const auto count_attempts = [this](uint64_t more) {
+    const MonitorLock lock(*monitor_);
+    return attempts_ += more;
+  };
+  const uint64_t attempts = count_attempts(0);
+  const MonitorLock lock(*reserving_);
+  // The stamps of another cluster, such as a copy or the one before a restore, are not for the
+  // objects of this one.
+  const Source source = last_source();
+  const bool unknown = source.standing.last_stamp != 0 && source.standing.last_stamp < next_stamp_;
+  if (fresh || unknown || !source.Owns(next_stamp_)) next_stamp_ = stamps_end_;
+  if (next_stamp_ == stamps_end_) {
+    // Who has waited for an attempt that failed does not wait for another one.
+    if (count_attempts(0) != attempts) JFS_RETURN_IF_ERROR(last_attempt_);
+    const absl::StatusOr<ns::NewStamps> stamps =
+        Ask<ns::NewStamps>(ns::ReserveStamps{kStampsAtOnce});
+    last_attempt_ = stamps.status();
+    count_attempts(1);
+    JFS_RETURN_IF_ERROR(last_attempt_);
+    next_stamp_ = stamps->first;
+    stamps_end_ = stamps->first + stamps->count;
+  }
+  return next_stamp_++;
+}
+
+absl::StatusOr<ns::BlockState> MasterLink::FindExtent(ns::InodeId file, ns::BlockId block,
+                                                      uint64_t stamp) {
+  // Earlier masters do not know the call.
+  if (!last_source().standing.snapshots) return FindBlock(file, block);
+  return Ask<ns::BlockState>(ns::FindExtent{file, block, stamp});
+}
+
+absl::StatusOr<ns::Capture> MasterLink::FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
+                                                    Source* source) {
+  JFS_ASSIGN_OR_RETURN(ns::Captures found,
+                       Ask<ns::Captures>(ns::FindCapture{block, snapshot}, source));
+  if (found.captures.empty()) return absl::NotFoundError("the snapshot was deleted");
+  return std::move(found.captures.front());
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,242 @@
+#include "core/data_node/store/volume.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr Duration kWriteProbeInterval = 30 * kSecond;
+
+std::string NameInVolume(const std::string& volume_id, const std::string& name) {
+  return Concat(absl::BytesToHexString(volume_id), "/", name);
+}
+
+std::string SightingPrefix(const std::string& volume_id, const Owner& cluster) {
+  return NameInVolume(volume_id, Concat("position/", cluster.branch, "x", cluster.lineage, "x"));
+}
+
+}  // namespace
+
+std::string VolumeMarkerName(const std::string& volume_id) {
+  return NameInVolume(volume_id, "volume");
+}
+
+Volume::Volume(Env* env, MasterLink* masters, const ns::VolumeInfo& info, StoreConfig config)
+    : env_(env),
+      masters_(masters),
+      number_(info.number),
+      id_(info.id),
+      config_(std::move(config)),
+      next_probe_(env->Now() + kWriteProbeInterval),
+      owners_({{.branch = info.origin}}),
+      board_(config_.store.get(), NameInVolume(id_, "charter/")),
+      monitor_(env->NewMonitor()) {}
+
+VolumeStatus Volume::status() const {
+  const MonitorLock lock(*monitor_);
+  return {number_, read_error_.ok(), write_error_.ok(), role_, claims_, chartered_};
+}
+
+std::string Volume::problem() const {
+  const MonitorLock lock(*monitor_);
+  if (!read_error_.ok()) return Concat(config_.uri, " cannot be read: ", read_error_.message());
+  if (!write_error_.ok()) return Concat(config_.uri, " takes no writes: ", write_error_.message());
+  return "";
+}
+
+void Volume::NoteUpload(const absl::Status& result) {
+  const MonitorLock lock(*monitor_);
+  write_error_ = result;
+}
+
+void Volume::NoteFailedRead() {
+  const MonitorLock lock(*monitor_);
+  read_failed_ = true;
+}
+
+bool Volume::IsCalm() const {
+  const MonitorLock lock(*monitor_);
+  return role_ == StoreRole::kOwner && !read_failed_ && read_error_.ok() && write_error_.ok();
+}
+
+// Without an underscore, which only the names of blocks have.
+std::string Volume::OwnerMarkerName(size_t number) const {
+  return NameInVolume(id_, Concat("owner", number));
+}
+
+absl::Status Volume::ReadOwners() {
+  JFS_RETURN_IF_ERROR(store().Probe(VolumeMarkerName(id_)));
+  // Of two clusters that claim at once, the later one overwrites the last marker.
+  std::vector<Owner> owners = owners_;
+  if (owners.size() > 1) owners.pop_back();
+  while (true) {
+    const std::string name = OwnerMarkerName(owners.size());
+    const absl::Status found = store().Probe(name);
+    if (absl::IsNotFound(found)) break;
+    JFS_RETURN_IF_ERROR(found);
+    std::string bytes(kOwnerMarkerBytes, '\0');
+    JFS_RETURN_IF_ERROR(store().Read(name, 0, bytes.size(), bytes.data()));
+    const std::optional<Owner> owner = DecodeOwnerMarker(bytes);
+    if (!owner.has_value()) return absl::DataLossError(Concat("the marker ", name, " is corrupt"));
+    owners.push_back(*owner);
+  }
+  owners_ = std::move(owners);
+  return absl::OkStatus();
+}
+
+absl::Status Volume::AddOwner(const Owner& self) {
+  absl::Status written = store().Put(OwnerMarkerName(owners_.size()), EncodeOwnerMarker(self));
+  NoteUpload(written);
+  if (written.ok()) owners_.push_back(self);
+  return written;
+}
+
+// A store that was full or away gets no blocks while others work, so only this notices its return.
+// Nor would anything else notice that the store of an idle cluster has filled up.
+void Volume::ProbeWrites() {
+  if (status().writable && env_->Now() < next_probe_) return;
+  next_probe_ = env_->Now() + kWriteProbeInterval;
+  const std::string name = NameInVolume(id_, "probe");
+  NoteUpload(store().Put(name, "probe"));
+  if (status().writable) (void)store().Delete({&name, 1});
+}
+
+absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
+                              const std::vector<PostedCharter>& charters) {
+  const Owner self = source.cluster();
+  const uint64_t seconds = PromisedSeconds(self, list.fenced, charters);
+  const std::pair attempt(self, owners_.size());
+  if (seconds > 0 && promised_ != attempt) {
+    const ns::HoldObjects hold{.id = ns::kInheritedHold, .millis = seconds * 1000};
+    JFS_RETURN_IF_ERROR(masters_->AskOf<std::monostate>(self, hold).status());
+  }
+  promised_ = attempt;
+  // The charter comes first, so that no promise is lost if this cluster is lost in between.
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList now,
+                       masters_->AskOf<ns::VolumeList>(self, ns::ListVolumes{}));
+  JFS_RETURN_IF_ERROR(board_.Post({self, now.charter_version, now.charter}, owners_.size()));
+  JFS_RETURN_IF_ERROR(AddOwner(self));
+  std::vector<PostedCharter> absorbed = charters;
+  std::erase_if(absorbed, [&](const PostedCharter& one) { return one.author == self; });
+  board_.Remove(absorbed);
+  env_->Log(Env::Severity::kInfo,
+            Concat("this cluster has claimed ", config_.uri,
+                   seconds > 0 ? Concat(", and keeps its present objects for ", seconds,
+                                        " s, as its predecessors have promised")
+                               : ""));
+  return absl::OkStatus();
+}
+
+StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list, bool in_doubt) {
+  if (source.standing.mode == ns::Standing::Mode::kPast) return StoreRole::kGuest;
+  const StoreRole role = RoleOf(source.cluster(), owners_);
+  if (role != StoreRole::kGuest || list.fenced.place == 0 || !source.acts() || in_doubt)
+    return role;
+  const absl::StatusOr<std::vector<PostedCharter>> charters = board_.Read();
+  if (!charters.ok() || !Inherits(list.fenced, owners_.back(), *charters)) return role;
+  const absl::Status taken = TakeOver(source, list, *charters);
+  // The former owner is fenced off without the marker, and only deletions can make room for it.
+  return taken.ok() || absl::IsResourceExhausted(taken) ? StoreRole::kOwner : role;
+}
+
+void Volume::Refresh() {
+  const absl::Status read = ReadOwners();
+  const MonitorLock lock(*monitor_);
+  if (read.ok() != read_error_.ok()) {
+    env_->Log(read.ok() ? Env::Severity::kInfo : Env::Severity::kError,
+              Concat(config_.uri, read.ok() ? " is back" : " cannot be read: ", read.message()));
+  }
+  read_error_ = read;
+  read_failed_ = false;
+}
+
+void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_doubt) {
+  const Owner self = source.cluster();
+  const StoreRole role = status().readable ? FindRole(source, list, in_doubt) : StoreRole::kUnknown;
+  StoreRole before = StoreRole::kUnknown;
+  {
+    const MonitorLock lock(*monitor_);
+    before = std::exchange(role_, role);
+    claims_ = static_cast<uint32_t>(owners_.size() - 1);
+  }
+  if (role == StoreRole::kUnknown) return;
+  if (role != before && role == StoreRole::kSuperseded) {
+    env_->Log(Env::Severity::kError,
+              Concat("another cluster has claimed ", config_.uri,
+                     ", and may delete objects of this one, which becomes read-only"));
+  }
+  if (!source.acts()) return;
+  if (role == StoreRole::kSuperseded)
+    return masters_->Tell(ns::Supersede{list.epoch}).IgnoreError();
+  ProbeWrites();
+  // A copy of the masters would replace the charter of its original.
+  if (in_doubt) return;
+  // A recovery before kAuthorityRules has kept the branch. This tells the cluster before it.
+  if (owners_.back().branch == self.branch && owners_.back() != self && status().writable) {
+    (void)AddOwner(self);
+  }
+  if (!board_.Post({self, list.charter_version, list.charter}, owners_.size()).ok()) return;
+  const MonitorLock lock(*monitor_);
+  chartered_ = source.position;
+}
+
+absl::Status Volume::Claim(const Source& source, const ns::VolumeList& list, uint32_t markers) {
+  JFS_RETURN_IF_ERROR(ReadOwners());
+  if (owners_.size() != markers + size_t{1}) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const std::vector<PostedCharter> charters, board_.Read());
+  JFS_RETURN_IF_ERROR(TakeOver(source, list, charters));
+  Refresh();
+  Follow(source, list, /*in_doubt=*/false);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::vector<Sighting>> Volume::ReadSightings(const Owner& self) const {
+  if (!status().readable) return absl::UnavailableError(problem());
+  const std::string prefix = SightingPrefix(id_, self);
+  std::vector<Sighting> found;
+  JFS_RETURN_IF_ERROR(store().List(prefix, [&](const std::string& name, uint64_t) {
+    const std::pair<std::string, std::string> numbers =
+        absl::StrSplit(name.substr(prefix.size()), 'x');
+    uint64_t sequence = 0, stamp = 0;
+    if (!absl::SimpleAtoi(numbers.first, &sequence) || sequence >> 48 != 0) return;
+    if (!numbers.second.empty() && !absl::SimpleAtoi(numbers.second, &stamp)) return;
+    found.push_back({ns::Position::Of(self.lineage, sequence), stamp});
+  }));
+  return found;
+}
+
+void Volume::WriteSighting(const Owner& self, const Sighting& reached,
+                           const std::vector<Sighting>& replaced) {
+  const auto name_of = [&](const Sighting& one) {
+    return Concat(SightingPrefix(id_, self), one.position.sequence(),
+                  one.last_stamp == 0 ? "" : Concat("x", one.last_stamp));
+  };
+  if (!status().writable) return;
+  const absl::Status written = store().Put(name_of(reached), "position");
+  if (!written.ok()) return NoteUpload(written);
+  std::vector<std::string> names(replaced.size());
+  std::ranges::transform(replaced, names.begin(), name_of);
+  if (!names.empty()) (void)store().Delete(names);
+}
+
+void Volume::AbortAbandonedUploads() {
+  const absl::StatusOr<uint64_t> count = store().AbortAbandonedUploads(NameInVolume(id_, ""));
+  if (!count.ok()) {
+    env_->Log(Env::Severity::kWarning, Concat("abandoned multipart uploads stay in ", config_.uri,
+                                              ": ", count.status().message()));
+  } else if (*count > 0) {
+    env_->Log(Env::Severity::kInfo,
+              Concat("abandoned multipart uploads removed from ", config_.uri, ": ", *count));
+  }
+}
+
+}  // namespace jfs::blocks

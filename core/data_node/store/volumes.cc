@@ -1,0 +1,373 @@
+#include "core/data_node/store/volumes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/data_node/replicas/server_identity.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr char kMarkerText[] =
+    "This folder has the contents of files of a NameRaft cluster. Do not change anything in it.\n";
+
+// Returns 0 if the masters have no such namespace.
+ns::NamespaceId FindNamespace(const ns::VolumeList& list, const std::string& name) {
+  for (const auto& one : list.names) {
+    if (one.name == name) return one.ns;
+  }
+  return 0;
+}
+
+const ns::VolumeInfo* FindBound(const ns::VolumeList& list, ns::NamespaceId ns) {
+  for (const ns::VolumeInfo& volume : list.volumes) {
+    if (std::count(volume.namespaces.begin(), volume.namespaces.end(), ns) > 0) return &volume;
+  }
+  return nullptr;
+}
+
+const ns::VolumeInfo* FindAnyBound(const ns::VolumeList& list) {
+  for (const ns::VolumeInfo& volume : list.volumes) {
+    if (!volume.namespaces.empty()) return &volume;
+  }
+  return nullptr;
+}
+
+absl::StatusOr<bool> HasMarker(const StoreConfig& config, const ns::VolumeInfo& volume) {
+  const absl::Status found = config.store->Probe(VolumeMarkerName(volume.id));
+  if (absl::IsNotFound(found)) return false;
+  JFS_RETURN_IF_ERROR(found);
+  return true;
+}
+
+absl::Status MarkerMissing(const StoreConfig& config, const ns::VolumeInfo& volume) {
+  return absl::FailedPreconditionError(
+      Concat(config.uri, " lacks the files of this cluster: ", VolumeMarkerName(volume.id),
+             " is missing. The masters know the volume at ", volume.uri,
+             ". Check oss.uri, and that the disk or share is mounted"));
+}
+
+// A copy has the marker, too. If some servers wrote to it and others to the original, neither would
+// have all objects.
+absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
+  return absl::FailedPreconditionError(
+      Concat(config.uri, " has a copy of the volume at ", volume.uri,
+             ". If it is to replace that one, stop all data servers, complete the copy, and run: "
+             "nameraft store move ",
+             volume.uri, " ", config.uri));
+}
+
+// The standing in an answer can be later than its position, unlike the list.
+Sighting SightingOf(Source source, const ns::VolumeList& list) {
+  source.standing.last_stamp = list.last_stamp;
+  return source.sighting();
+}
+
+}  // namespace
+
+Volumes::Volumes(Env* env, DiskHealth* disks, MasterLink* masters, std::vector<StoreConfig> stores,
+                 PlantedBugs bugs)
+    : env_(env),
+      disks_(disks),
+      masters_(masters),
+      stores_(std::move(stores)),
+      bugs_(bugs),
+      refreshing_(env->NewMonitor()),
+      monitor_(env->NewMonitor()),
+      ready_(absl::UnavailableError("no master has answered yet")) {}
+
+// The checks of the disks bring the id to those that fail now.
+absl::Status Volumes::RecordCluster(uint64_t cluster) {
+  absl::Status any = absl::UnavailableError("no disk works");
+  for (const DiskHealth::Status& one : disks_->all()) {
+    if (!one.scanned) continue;
+    const absl::Status written = WriteClusterId(one.disk, cluster);
+    if (!any.ok()) any = written;
+  }
+  if (any.ok()) masters_->set_cluster(cluster);
+  return any;
+}
+
+absl::Status Volumes::CheckCluster(const ns::VolumeList& list) {
+  const uint64_t ours = masters_->cluster();
+  const uint64_t theirs = list.volumes.empty() ? 0 : ClusterOf(list.volumes.front().id);
+  if (ours == 0 || ours == theirs || bugs_.Has(PlantedBug::kD32ClusterNotChecked)) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      Concat("this data server belongs to cluster ", ClusterName(ours), ", but the masters to ",
+             theirs == 0 ? "a cluster without data" : ClusterName(theirs),
+             ". If they have lost their disks, restore or recover them. To join the other cluster "
+             "instead, stop this server and empty its directories"));
+}
+
+absl::Status Volumes::Add(const StoreConfig& config, const ns::VolumeInfo& info) {
+  const bool in_place = reads_copies_ || config.store->IsAt(info.uri);
+  {
+    const MonitorLock lock(*monitor_);
+    const auto open = volumes_.find(info.number);
+    if (open != volumes_.end() && in_place) {
+      if (open->second->id() == info.id || bugs_.Has(PlantedBug::kD32ClusterNotChecked)) {
+        return absl::OkStatus();
+      }
+      return absl::FailedPreconditionError(Concat("volume ", info.number,
+                                                  " is another one since the cluster was restored. "
+                                                  "Restart this data server"));
+    }
+  }
+  JFS_ASSIGN_OR_RETURN(const bool marked, HasMarker(config, info));
+  if (!marked) return MarkerMissing(config, info);
+  if (!in_place) return NotMoved(config, info);
+  auto volume = std::make_unique<Volume>(env_, masters_, info, config);
+  const MonitorLock lock(*monitor_);
+  volumes_.emplace(info.number, std::move(volume));
+  return absl::OkStatus();
+}
+
+absl::Status Volumes::Bind(const StoreConfig& config, ns::NamespaceId ns,
+                           const ns::VolumeList& list) {
+  for (const ns::VolumeInfo& volume : list.volumes) {
+    JFS_ASSIGN_OR_RETURN(const bool marked, HasMarker(config, volume));
+    if (!marked && !config.store->IsAt(volume.uri)) continue;
+    JFS_RETURN_IF_ERROR(Add(config, volume));
+    return masters_->Ask<ns::Volume>(ns::OpenVolume{volume.uri, volume.id, ns}).status();
+  }
+  // Earlier builds did not bind namespaces. This is then a wrong URI rather than a new namespace.
+  if (!list.volumes.empty() && FindAnyBound(list) == nullptr) {
+    return MarkerMissing(config, list.volumes.front());
+  }
+  // The marker is there before the masters know the volume. So a crash in between does no harm.
+  const std::string id = new_ids_.try_emplace(config.uri, env_->RandomId()).first->second;
+  const std::string marker = VolumeMarkerName(id);
+  JFS_RETURN_IF_ERROR(config.store->Put(marker, kMarkerText));
+  JFS_ASSIGN_OR_RETURN(const ns::Volume volume,
+                       masters_->Ask<ns::Volume>(ns::OpenVolume{config.uri, id, ns}));
+  new_ids_.erase(config.uri);
+  // Another server was faster.
+  if (volume.id != id) (void)config.store->Delete({&marker, 1});
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> Volumes::OpenStore(StoreConfig& config, const ns::VolumeList& list) {
+  if (config.store == nullptr) {
+    JFS_ASSIGN_OR_RETURN(config.store, config.open());
+  }
+  const ns::NamespaceId ns = FindNamespace(list, config.namespace_name);
+  if (ns == 0) {
+    return absl::UnavailableError(Concat("the masters have no namespace ", config.namespace_name,
+                                         " yet: check jfs.namespaces"));
+  }
+  const ns::VolumeInfo* const bound = FindBound(list, ns);
+  if (bound == nullptr) {
+    JFS_RETURN_IF_ERROR(Bind(config, ns, list));
+    return true;
+  }
+  JFS_RETURN_IF_ERROR(Add(config, *bound));
+  // Earlier builds opened one volume for each spelling of a URI.
+  for (const ns::VolumeInfo& other : list.volumes) {
+    if (other.namespaces.empty() && config.store->IsAt(other.uri)) (void)Add(config, other);
+  }
+  const MonitorLock lock(*monitor_);
+  numbers_[ns] = bound->number;
+  return false;
+}
+
+// Returns OK if the server can serve the cluster that has these volumes.
+absl::Status Volumes::Join(const ns::VolumeList& list) {
+  JFS_RETURN_IF_ERROR(CheckCluster(list));
+  absl::Status opened;
+  std::map<uint32_t, absl::Status> unopened;
+  for (StoreConfig& config : stores_) {
+    const absl::StatusOr<bool> changed = OpenStore(config, list);
+    if (changed.ok() && *changed) return absl::AbortedError("the volumes have changed");
+    if (changed.ok()) continue;
+    const ns::VolumeInfo* const bound = FindBound(list, FindNamespace(list, config.namespace_name));
+    // A volume that is open must not be used after such an error.
+    if (bound != nullptr && !Numbered(bound->number).ok()) {
+      unopened[bound->number] = absl::IsNotFound(changed.status())
+                                    ? absl::UnavailableError(changed.status().message())
+                                    : changed.status();
+      // A share may yet be mounted over the directory that is open.
+      if (!config.cached && config.open != nullptr) config.store = nullptr;
+    } else {
+      opened.Update(changed.status());
+    }
+  }
+  JFS_RETURN_IF_ERROR(opened);
+  if (!unopened.empty() && all().empty()) return unopened.begin()->second;
+  {
+    const MonitorLock lock(*monitor_);
+    unopened_ = std::move(unopened);
+  }
+  const uint64_t cluster = ClusterOf(list.volumes.front().id);
+  return masters_->cluster() == 0 ? RecordCluster(cluster) : absl::OkStatus();
+}
+
+absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained, Duration fresh_for) {
+  const MonitorLock refreshing(*refreshing_);
+  absl::Status joined = absl::AbortedError("");
+  Source source;
+  ns::VolumeList list;
+  for (size_t attempt = 0; absl::IsAborted(joined) && attempt <= stores_.size(); ++attempt) {
+    JFS_ASSIGN_OR_RETURN(list, masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
+    reads_copies_ = source.standing.mode == ns::Standing::Mode::kPast;
+    joined = Join(list);
+  }
+  if (joined.ok()) {
+    const bool fresh = env_->Now() < stores_checked_ + fresh_for && source.cluster() == self() &&
+                       std::ranges::all_of(all(), &Volume::IsCalm);
+    if (!fresh) {
+      stores_checked_ = env_->Now();
+      for (Volume* const volume : all()) volume->Refresh();
+    }
+    NoteSource(source, list, maintained, fresh);
+  }
+  const MonitorLock lock(*monitor_);
+  if (!joined.ok() && joined != ready_) {
+    env_->Log(Env::Severity::kError, Concat("not ready: ", joined.message()));
+  }
+  ready_ = joined;
+  return joined;
+}
+
+void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
+                         const std::vector<uint32_t>& maintained, bool stores_are_fresh) {
+  const Owner owner = source.cluster();
+  const bool past = source.standing.mode == ns::Standing::Mode::kPast;
+  const Sighting now = SightingOf(source, list);
+  // A sighting that the masters contradict is kept, also if it is the older one.
+  std::optional<Sighting> contradicted;
+  const auto compare = [&](const Sighting& one) {
+    if (!DescendsFrom(one, now, list.gaps))
+      contradicted = std::max(contradicted.value_or(one), one);
+  };
+  bool asked = false;
+  if (const MonitorLock lock(*monitor_); self_ == owner) {
+    asked = store_asked_;
+    compare(seen_);
+  }
+  const auto maintains = [&](const Volume* volume) {
+    return !past && std::ranges::count(maintained, volume->number()) > 0;
+  };
+  std::vector<std::pair<Volume*, absl::StatusOr<std::vector<Sighting>>>> reads;
+  for (Volume* const volume : all()) {
+    auto& stored = reads.emplace_back(volume, std::vector<Sighting>()).second;
+    if (!asked || maintains(volume)) stored = volume->ReadSightings(owner);
+    if (stored.ok()) std::ranges::for_each(*stored, compare);
+  }
+  const Sighting seen = contradicted.value_or(now);
+  std::map<uint32_t, StoreRole> roles;
+  bool witnessed = false;
+  for (const auto& [volume, stored] : reads) {
+    if (!stores_are_fresh)
+      volume->Follow(source, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
+    if (!stored.ok()) continue;
+    roles[volume->number()] = volume->status().role;
+    if (maintains(volume) && (stored->empty() || std::ranges::max(*stored) < seen))
+      volume->WriteSighting(owner, seen, *stored);
+    witnessed = witnessed || !stored->empty();
+  }
+  if (witnessed && !contradicted.has_value() && list.gaps.size() > ns::ReserveStamps::kKeptGaps)
+    masters_->Ask<ns::NewStamps>(ns::ReserveStamps{ns::ReserveStamps::kConfirmGaps}).IgnoreError();
+  const MonitorLock lock(*monitor_);
+  self_ = owner;
+  seen_ = seen;
+  roles_ = std::move(roles);
+  store_asked_ = asked || roles_.size() == reads.size();
+  present_ = store_asked_ && !contradicted.has_value();
+}
+
+SeenPosition Volumes::seen() const {
+  const MonitorLock lock(*monitor_);
+  return {self_.branch, seen_.position, seen_.last_stamp};
+}
+
+Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
+  const MonitorLock lock(*monitor_);
+  const auto role = roles_.find(volume);
+  return {source, role == roles_.end() ? StoreRole::kUnknown : role->second,
+          ready_.ok() && present_ && source.cluster() == self_, bugs_};
+}
+
+absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {
+  const MonitorLock refreshing(*refreshing_);
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, Numbered(claim.volume));
+  Source source;
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
+                       masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &source));
+  return volume->Claim(source, list, claim.markers);
+}
+
+absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
+  const SeenPosition before = seen();
+  MasterLink link(env_, leader);
+  link.set_cluster(masters_->cluster());
+  Source source;
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
+                       link.Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
+  if (!CheckCluster(list).ok() || !source.acts()) return Rank::kOther;
+  Rank rank = Rank::kGuest;
+  const MonitorLock refreshing(*refreshing_);
+  for (Volume* const volume : all()) {
+    // The cluster may have moved on to a copy of this store, with later markers.
+    const auto info = std::ranges::find(list.volumes, volume->id(), &ns::VolumeInfo::id);
+    if (info == list.volumes.end() || !volume->store().IsAt(info->uri)) continue;
+    volume->Refresh();
+    if (!volume->status().readable) return absl::UnavailableError(volume->problem());
+    const StoreRole role = volume->RoleByMarkers(source.cluster());
+    if (role == StoreRole::kOwner) rank = Rank::kOwner;
+    if (role != StoreRole::kSuperseded) continue;
+    link.Tell(ns::Supersede{list.epoch}).IgnoreError();
+    return Rank::kOther;
+  }
+  const bool outdated =
+      source.cluster() == Owner{before.branch, before.position.lineage()} &&
+      !DescendsFrom({before.position, before.last_stamp}, SightingOf(source, list), list.gaps);
+  return outdated ? Rank::kOther : rank;
+}
+
+absl::Status Volumes::ready() const {
+  const MonitorLock lock(*monitor_);
+  return ready_;
+}
+
+Owner Volumes::self() const {
+  const MonitorLock lock(*monitor_);
+  return self_;
+}
+
+absl::StatusOr<Volume*> Volumes::Of(ns::NamespaceId ns) const {
+  const MonitorLock lock(*monitor_);
+  const auto number = numbers_.find(ns);
+  if (number != numbers_.end()) return volumes_.at(number->second).get();
+  if (!unopened_.empty()) return unopened_.begin()->second;
+  return absl::FailedPreconditionError(
+      Concat("namespace ", ns, " is not in jfs.namespaces of this data server"));
+}
+
+absl::StatusOr<Volume*> Volumes::Numbered(uint32_t number) const {
+  const MonitorLock lock(*monitor_);
+  const auto at = volumes_.find(number);
+  if (at != volumes_.end()) return at->second.get();
+  if (unopened_.contains(number)) return unopened_.at(number);
+  return absl::FailedPreconditionError(
+      Concat("this data server does not have volume ", number,
+             ": its namespace is not in jfs.namespaces. `nameraft status` lists the volumes"));
+}
+
+std::vector<Volume*> Volumes::all() const {
+  const MonitorLock lock(*monitor_);
+  std::vector<Volume*> all;
+  all.reserve(volumes_.size());
+  for (const auto& [number, volume] : volumes_) all.push_back(volume.get());
+  return all;
+}
+
+std::map<uint32_t, absl::Status> Volumes::unopened() const {
+  const MonitorLock lock(*monitor_);
+  return unopened_;
+}
+
+}  // namespace jfs::blocks

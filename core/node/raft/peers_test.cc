@@ -1,0 +1,60 @@
+#include "core/node/raft/peers.h"
+
+#include "gtest/gtest.h"
+
+#include "core/node/testing/parts.h"
+
+namespace jfs::node {
+namespace {
+
+raft::Message MessageTo2(raft::Body body) {
+  return {.from = {NodeId(1), Incarnation(1)}, .to = NodeId(2), .body = std::move(body)};
+}
+
+TEST(PeersTest, AnOldMasterBlocksAFeatureUntilItIsSilent) {
+  const Config config = FirstOfThree();
+  Peers peers(config);
+  const uint64_t level = ns::kRecoveryFeatureLevel + 1;
+  peers.OnFeatureLevel(Micros(0), NodeId(2), level);
+  peers.OnFeatureLevel(Micros(0), NodeId(3), level - 1);
+  EXPECT_EQ(peers.FindTooOld(Micros(1), level, 0), NodeId(3));
+  EXPECT_EQ(peers.FindTooOld(Micros(1), level, level), NodeId()) << "the state has that level";
+  EXPECT_EQ(peers.FindTooOld(Micros(Peers::kOldMasterTimeout), level, 0), NodeId());
+}
+
+TEST(PeersTest, ThereIsNoTimeUntilAnotherClockIsHeard) {
+  const Config config = FirstOfThree();
+  Peers peers(config);
+  Output out;
+  peers.SetOwnClock(Micros(1), WallMillis(900'000));
+  EXPECT_EQ(peers.wall(), WallMillis());
+  peers.OnClock(Micros(1), NodeId(2), WallMillis(5000), /*warn=*/true, &out);
+  EXPECT_EQ(peers.wall(), WallMillis(5000));
+  EXPECT_EQ(out.events.size(), 1u);
+}
+
+TEST(PeersTest, AClockReadingPrecedesEveryVoteButFewHeartbeats) {
+  const Config config = FirstOfThree();
+  Peers peers(config);
+  Output out;
+  for (int i = 0; i < 3; ++i) peers.SendRaft(Micros(1), MessageTo2(raft::Heartbeat{}), {}, &out);
+  EXPECT_EQ(SentOf<ClockReading>(out).size(), 1u);
+  peers.SendRaft(Micros(1), MessageTo2(raft::VoteReply{}), {}, &out);
+  EXPECT_EQ(SentOf<ClockReading>(out).size(), 2u);
+  EXPECT_EQ(SentOf<raft::Message>(out).size(), 4u);
+}
+
+TEST(PeersTest, OnlyANewFollowerHearsThatItIsBehind) {
+  const Config config = FirstOfThree();
+  Peers peers(config);
+  Output out;
+  for (const uint64_t level : {ns::kRecoveryFeatureLevel, ns::kKnownFeatureLevel}) {
+    EXPECT_TRUE(SentOf<CommitReached>(out).empty());
+    peers.OnFeatureLevel(Micros(1), NodeId(2), level);
+    peers.SendRaft(Micros(1), MessageTo2(raft::Heartbeat{}), raft::LogIndex(7), &out);
+  }
+  EXPECT_EQ(SentOf<CommitReached>(out).at(0).commit, raft::LogIndex(7));
+}
+
+}  // namespace
+}  // namespace jfs::node

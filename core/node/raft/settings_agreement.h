@@ -1,0 +1,59 @@
+#ifndef CORE_NODE_RAFT_SETTINGS_AGREEMENT_H_
+#define CORE_NODE_RAFT_SETTINGS_AGREEMENT_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/identity.h"
+#include "core/base/time.h"
+#include "core/ns/api/request.h"
+
+namespace jfs::node {
+
+// Begins the name of a setting whose value is the id of the namespace behind a client port.
+inline constexpr char kPortSetting[] = "the namespace at ";
+
+// Returns whether a higher value of this setting keeps data for longer.
+bool IsProtectiveDuration(const std::string& name);
+
+// Collects at the leader what the masters' files say about the settings of the whole cluster, and
+// decides what holds:
+//
+//   - Of settings that protect data, the highest. It falls only when all voters have reported.
+//   - The namespace behind a port, and whether Kerberos is required, change only when all agree.
+//   - Other settings are only compared. Their values are hashes.
+//   - Inherited settings hold until the files have once been as safe. The masters of a recovery or
+//     a restore often have files that were written in a hurry.
+class SettingsAgreement {
+ public:
+  // Masters report every second.
+  static constexpr Duration kFresh = 10 * kSecond;
+
+  void Hear(NodeId from, ns::Settings settings, Micros now);
+
+  // Returns the settings to replicate in place of `present`. They are inherited if they have
+  // another ns::kAuthorSetting than `author`.
+  ns::Settings Decide(const ns::Settings& present, const std::vector<NodeId>& voters,
+                      uint64_t author, Micros now) const;
+  // Returns the names of the settings for which a master has reported other values than `expected`,
+  // or an empty text.
+  std::string FindDifference(NodeId master, const ns::Settings& expected, Micros now) const;
+  // Returns whether a master has reported, has the expected namespaces behind its ports, and waits
+  // for the mirror if that is expected.
+  bool MayLead(NodeId master, const ns::Settings& expected, Micros now) const;
+
+ private:
+  struct Report {
+    ns::Settings settings;
+    Micros at;
+  };
+
+  const ns::Settings* FindFresh(NodeId master, Micros now) const;
+
+  std::map<NodeId, Report> reports_;
+};
+
+}  // namespace jfs::node
+
+#endif  // CORE_NODE_RAFT_SETTINGS_AGREEMENT_H_

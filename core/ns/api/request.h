@@ -1,0 +1,765 @@
+#ifndef CORE_NS_API_REQUEST_H_
+#define CORE_NS_API_REQUEST_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <variant>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/ns/api/acl_entry.h"
+#include "core/ns/api/encryption.h"
+#include "core/ns/api/object.h"
+#include "core/ns/api/query.h"
+#include "core/ns/api/storage_policy.h"
+#include "core/ns/api/token.h"
+#include "core/ns/api/xattr.h"
+#include "core/outbox/carried.h"
+
+// What a caller can ask of a namespace. The fields mean the same as in HDFS's ClientProtocol. Paths
+// are as the client sent them. The namespace checks them.
+namespace jfs::ns {
+
+// The number of one of the cluster's namespaces. CreateNamespace gives out numbers in order, from
+// 1.
+using NamespaceId = uint32_t;
+// The id of a lease. It is never used again: a holder that closes its last file and opens another
+// one gets a new id. 0 means no lease.
+using LeaseId = uint64_t;
+
+// Who makes the call. The leader looks all of this up before it replicates the command, because
+// applying a command must not look up anything.
+struct Caller {
+  std::string user;
+  std::vector<std::string> groups;  // the primary group comes first
+  bool superuser = false;
+  std::string address;  // the client's, for messages
+  // The namespace sets this for one call if permissions are disabled. It is not encoded.
+  bool unchecked = false;
+
+  bool bypasses_permissions() const { return superuser || unchecked; }
+};
+
+// Identifies one call of one client; a retry has the same id. If the client id is empty or the call
+// id is negative, the answer is not remembered.
+struct CallId {
+  std::string client;  // 16 bytes or empty
+  int32_t call = -1;
+  bool remembered() const { return !client.empty() && call >= 0; }
+  friend auto operator<=>(const CallId&, const CallId&) = default;
+};
+
+struct Block {
+  BlockId id = 0;
+  uint64_t generation_stamp = 0;
+  uint64_t bytes = 0;  // may be fewer than its object has, after a truncation
+  // Part of the state and of the answers to reads. Commands and remembered answers do not have it.
+  Object object = {};
+  friend bool operator==(const Block&, const Block&) = default;
+};
+
+// ---- Mutating calls of ClientProtocol ----
+
+struct Mkdirs {
+  std::string path;
+  uint16_t mode = 0755;  // after the client's umask
+  bool create_parent = true;
+  // The mode before the client's umask. If the parent has a default ACL, that ACL is used instead
+  // of the umask.
+  std::optional<uint16_t> unmasked = std::nullopt;
+};
+
+// An EDEK that no other command has.
+struct NewEdek {
+  std::string key_name;
+  Edek edek;
+  uint64_t after = 0;  // the KMS was asked after the mutation at this packed position
+};
+
+struct Create {
+  static constexpr uint32_t kCreate = 1, kOverwrite = 2, kAppend = 4;
+  std::string path;
+  uint16_t mode = 0644;
+  std::string client_name;  // the lease holder
+  uint32_t flags = kCreate;
+  bool create_parent = true;
+  uint32_t replication = 3;
+  uint64_t block_size = 128 << 20;
+  std::optional<uint16_t> unmasked = std::nullopt;  // as for Mkdirs
+  // The leader sets this, not the client: the id of the lease on the file at `path`, if it is past
+  // its soft limit. Applying the command uses it only if the file still has this lease.
+  LeaseId expired_lease = 0;
+  StoragePolicy policy = StoragePolicy::kNone;
+  // The leader sets this. In an encryption zone, the answer is kKeyNeeded unless it fits.
+  std::optional<NewEdek> key = std::nullopt;
+};
+
+// Opens an existing file for writing at its end.
+struct Append {
+  std::string path;
+  std::string client_name;
+  bool new_block = false;  // start a new block even if the last one is not full
+  LeaseId expired_lease = 0;
+  // The leader sets this: the data servers that will write the last block, separated by ','. The
+  // first one stores it, and the others have a copy until then. Empty if there is none.
+  std::string server = {};
+};
+
+struct AddBlock {
+  std::string path;
+  std::string client_name;
+  InodeId file_id = 0;             // 0: the file is found by its path
+  std::optional<Block> previous;   // the file's last block with its final length
+  uint32_t live_data_servers = 0;  // the number that the leader knows; 0 is refused, as in HDFS
+  std::string server = {};         // as for Append
+};
+
+struct Complete {
+  std::string path;
+  std::string client_name;
+  InodeId file_id = 0;
+  std::optional<Block> last;
+};
+
+// Removes the last block, if it is `block`.
+struct AbandonBlock {
+  Block block;
+  std::string path;
+  std::string client_name;
+  InodeId file_id = 0;
+};
+
+// Records how many bytes of the block that is being written are safe.
+struct Fsync {
+  std::string path;
+  std::string client_name;
+  InodeId file_id = 0;
+  std::optional<uint64_t> last_block_length;
+};
+
+// For a writer whose pipeline lost a data server: the block continues with a new generation stamp.
+struct UpdateBlockForPipeline {
+  Block block;
+  std::string client_name;
+};
+struct UpdatePipeline {
+  std::string client_name;
+  Block old_block, new_block;
+  std::string server = {};  // those that write the block from now on, as for Append
+};
+
+// Takes the file away from its writer and closes it. If that is not possible yet, starts what is
+// needed.
+struct RecoverLease {
+  std::string path;
+  std::string client_name;
+};
+
+struct Truncate {
+  std::string path;
+  uint64_t new_length = 0;
+  std::string client_name;
+  LeaseId expired_lease = 0;
+};
+
+struct Concat {
+  std::string target;
+  std::vector<std::string> sources;
+};
+
+struct SetReplication {
+  std::string path;
+  uint32_t replication = 1;
+};
+
+// kNone removes the inode's own policy.
+struct SetStoragePolicy {
+  std::string path;
+  StoragePolicy policy = StoragePolicy::kNone;
+};
+
+// Quotas of single storage types, in bytes. The key is the number of the type in Hadoop's protocol.
+// They limit nothing, because no file is on a storage type.
+using TypeQuotas = std::map<uint8_t, int64_t>;
+inline constexpr uint8_t kLastStorageType = 6;
+
+struct SetQuota {
+  static constexpr int64_t kUnchanged = INT64_MAX, kReset = -1;
+  std::string path;
+  int64_t names = kUnchanged;  // files and directories, the directory itself included
+  int64_t space = kUnchanged;  // bytes times replication
+  uint8_t storage_type = 0;    // not 0: `space` is the quota of this type, see TypeQuotas
+};
+
+struct ModifyAclEntries {
+  std::string path;
+  std::vector<AclEntry> entries;
+};
+struct RemoveAclEntries {
+  std::string path;
+  std::vector<AclEntry> entries;  // their permissions are ignored
+};
+struct RemoveDefaultAcl {
+  std::string path;
+};
+struct RemoveAcl {
+  std::string path;
+};
+struct SetAcl {
+  std::string path;
+  std::vector<AclEntry> entries;
+};
+
+struct SetXAttr {
+  static constexpr uint32_t kCreate = 1, kReplace = 2;
+  std::string path;
+  XAttr xattr;
+  uint32_t flags = kCreate | kReplace;
+};
+struct RemoveXAttr {
+  std::string path;
+  XAttrName name;
+};
+
+// Switches safe mode on or off. In safe mode all changes of the tree are refused. Superuser only.
+struct SetSafeMode {
+  bool on = false;
+};
+
+// The outcome of a recursive permission check (subtree_check.h). Only the leader puts one into a
+// request, and only if nothing changes the tree between the check and that request.
+struct SubtreeVerdict {
+  InodeId top = 0;          // the directory where the check began; 0: there is no verdict
+  InodeId denied = 0;       // the first directory that denies access; 0: none
+  std::string entry = {};   // if its sticky bit denies it: the entry of another user
+  SnapshotId snapshot = 0;  // in which `top` was checked; only for reads
+  friend bool operator==(const SubtreeVerdict&, const SubtreeVerdict&) = default;
+};
+
+struct Delete {
+  std::string path;
+  bool recursive = false;
+  SubtreeVerdict subtree = {};
+};
+
+// The old call. It answers false where rename2 throws an exception.
+struct Rename {
+  std::string source;
+  std::string target;
+};
+
+struct Rename2 {
+  std::string source;
+  std::string target;
+  bool overwrite = false;
+  bool to_trash = false;
+  SubtreeVerdict subtree = {};
+};
+
+struct SetTimes {
+  std::string path;
+  std::optional<WallMillis> mtime;  // unset: unchanged
+  std::optional<WallMillis> atime;
+};
+
+struct SetPermission {
+  std::string path;
+  uint16_t mode = 0;
+};
+
+struct SetOwner {
+  std::string path;
+  std::optional<std::string> user;  // unset: unchanged
+  std::optional<std::string> group;
+};
+
+// ---- Mutating calls of the jindo protocol ----
+
+// Creates a closed file with all its attributes, and missing directories above it. For imports and
+// tests. Refuses an existing path. Only a superuser may name another owner, or a group that the
+// caller is not in.
+struct ImportFile {
+  std::string path;
+  uint16_t mode = 0644;
+  std::string user, group;  // empty: as for Create
+  WallMillis mtime, atime;
+  uint32_t replication = 1;
+  uint64_t block_size = 128 << 20;
+  uint64_t length = 0;  // it is split into blocks of block_size
+};
+
+// Creates a namespace, if none has or had this name, and returns its id. The leader proposes it
+// from its configuration.
+struct CreateNamespace {
+  std::string name;
+};
+
+// ---- Calls of data servers, only for superusers ----
+
+// Returns the volume of a namespace. If the namespace has none yet, it is bound to the volume with
+// this id, which is created at `uri` if it does not exist.
+//
+// Earlier builds wrote this command without `ns`. It then finds or creates a volume by its URI.
+struct OpenVolume {
+  std::string uri;
+  std::string id;  // 16 random bytes
+  NamespaceId ns = 0;
+};
+
+// Hands out stamps for new objects.
+struct ReserveStamps {
+  // Only a new leader takes so many, and the state remembers that as a StampGap.
+  static constexpr uint32_t kLeastGap = 1 << 12;
+  // With this count, a data server reports that the block store's marker agrees with the gaps. The
+  // state then forgets all but the last kKeptGaps.
+  static constexpr uint32_t kConfirmGaps = 0, kKeptGaps = 32;
+  uint32_t count = 1;
+};
+
+// Reports that all bytes of the block at the end of an open file are in the store. Without an
+// object the block is empty. Refused if the writer has lost the file, or if its block has a newer
+// generation stamp, or if the object begins after the stored bytes. The object of a refused call
+// becomes garbage.
+struct StoreBlock {
+  InodeId file_id = 0;
+  BlockId block = 0;
+  uint64_t generation_stamp = 0;
+  Object object;
+};
+
+// Ends the recovery of a file's last block, and closes the file. The object has the replica that
+// the recovery chose. Without one, no replica has more than is stored already. Refused if the block
+// has a newer generation stamp: then the call is about an earlier recovery. The object of a refused
+// call becomes garbage.
+struct EndBlockRecovery {
+  InodeId file_id = 0;
+  BlockId block = 0;
+  Object object;
+  // Only in the logs of earlier builds: a server without an object. If the block has other writers,
+  // it stays in recovery, and the answer is false.
+  std::string server = {};
+  uint64_t generation_stamp = 0;  // with which the block was listed; 0 is not checked
+  // The replicas that may have more acknowledged bytes are unreachable or corrupt. The namespace
+  // records that as BlockFault::kIncomplete.
+  bool forced = false;
+};
+
+// What is known to be wrong with a block. The numbers are stored.
+enum class BlockFault : uint8_t {
+  kNone = 0,
+  kMissing = 1,     // the store does not have its object
+  kCorrupt = 2,     // its object does not match its checksums
+  kIncomplete = 3,  // see EndBlockRecovery::forced
+};
+
+// Reports what a check has found of a block's object. kNone withdraws an earlier report. Does
+// nothing if the file no longer has this object. `fault` is not kIncomplete.
+struct MarkBlock {
+  InodeId file_id = 0;
+  BlockId block = 0;
+  uint64_t stamp = 0;  // of the object
+  BlockFault fault = BlockFault::kNone;
+};
+
+// Reports that these objects are deleted from the store.
+struct ForgetObjects {
+  std::vector<DeadObjectId> objects;
+};
+
+// ---- Commands that the leader proposes by itself ----
+
+// Only carries log time forward. The leader sends it while something can expire.
+struct Advance {};
+
+// Removes the next rows of deleted subtrees and snapshots, at most `max_rows`.
+struct FinishDeletes {
+  uint32_t max_rows = 1000;
+};
+
+// Ends a lease that the leader found past its hard limit. The files that the holder has open are
+// closed, or wait for the recovery of their last block. Does nothing if the holder has another
+// lease by now.
+struct ReleaseLease {
+  std::string holder;
+  LeaseId lease = 0;
+  uint64_t max_files = 0;  // only so many, those with the lowest ids; 0: all
+};
+
+// Sets the access time of a file that was read. Does nothing if `path` no longer leads to that
+// file.
+struct SetAccessTime {
+  std::string path;
+  InodeId file_id = 0;
+};
+
+// The versions of the namespace's semantics. All masters must apply a command alike, so a cluster
+// keeps the rules of the release that created it until FinalizeUpgrade.
+inline constexpr uint64_t kFirstRules = 0;  // release 0.2.0
+// Release 0.3.0. As in HDFS, the time of a directory never goes back by itself, and Rename checks
+// its source before the directory that takes it in.
+inline constexpr uint64_t kExactRules = 1;
+// The retry cache omits refusals of safe mode, a file id reveals no path that its caller cannot
+// reach, and the leader releases large leases and checks large subtrees in slices.
+inline constexpr uint64_t kIsolationRules = 2;
+// A recovery begins a branch, holds last by log time, and the leader replicates the settings and
+// the title to the mirror (docs/internals/decisions/0029-authority.md).
+inline constexpr uint64_t kAuthorityRules = 3;
+// Data servers store what an append adds as an extent, report the checksums of a block, and sync
+// replicas through a journal (docs/internals/decisions/0031-extents.md).
+inline constexpr uint64_t kExtentRules = 4;
+// Directories can have snapshots, changes are recorded for inotify, and the retry cache forgets
+// calls only by their age.
+inline constexpr uint64_t kSnapshotRules = 5;
+// Directories can be encryption zones.
+inline constexpr uint64_t kZoneRules = 6;
+inline constexpr uint64_t kNewestRules = kZoneRules;
+
+// Switches the cluster to newer rules, after which no older master can join. Superuser only; also
+// in safe mode.
+struct FinalizeUpgrade {
+  uint64_t rules = kNewestRules;
+};
+
+// What a site may change from kAuthorityRules on. The defaults are those of HDFS.
+struct SitePolicy {
+  uint32_t max_xattrs = 32;          // of one inode, in the namespaces user and trusted
+  uint32_t max_xattr_bytes = 16384;  // name without its prefix, and value
+  uint64_t max_objects = 0;          // a directory counts as one, a file as two; 0: no limit
+  bool checks_permissions = true;
+  bool owners_set_quotas = false;  // of the subdirectories of their directories
+  // Normalized paths in ascending order. Unless they are empty, they cannot be deleted or renamed.
+  std::vector<std::string> protected_directories = {};
+  bool protects_subdirectories = false;
+  friend bool operator==(const SitePolicy&, const SitePolicy&) = default;
+};
+
+// Replicated limits and settings. They hold for every command after this one.
+struct SetLimits {
+  uint64_t retry_cache_bytes = uint64_t{256} << 20;
+  uint64_t retry_cache_millis = 10 * 60 * 1000;
+  uint32_t max_name_bytes = 255;
+  uint32_t max_path_characters = 8000;
+  uint32_t max_path_depth = 1000;
+  uint64_t max_directory_items = 1048576;
+  uint64_t max_blocks_per_file = 10000;
+  uint64_t min_block_size = 1 << 20;
+  uint32_t min_replication = 1, max_replication = 512;
+  uint64_t access_time_precision_millis = 3600000;
+  uint64_t rules = kFirstRules;
+  SitePolicy site = {};
+  // These are encoded from kSnapshotRules on.
+  uint32_t max_snapshots = 65536;              // of one directory
+  uint64_t event_bytes = uint64_t{256} << 20;  // of the event log
+  friend bool operator==(const SetLimits&, const SetLimits&) = default;
+};
+
+// The first of these decides whether the store has a mirror. It comes before any change. Later ones
+// can only change the limit of the outbox.
+struct SetMirror {
+  bool on = false;
+  uint64_t outbox_bytes = uint64_t{1} << 30;
+  // The journal of the mirror is to be the log of this cluster (MirrorRecord::whole).
+  bool whole = false;
+};
+
+// Reports that the mirror has all mutations up to this one.
+struct MirrorProgress {
+  uint64_t sequence = 0;
+  std::optional<uint64_t> floor = {};  // see MirrorRecord
+};
+
+// Reports that the backfill that began with this mutation is complete: the mirror has everything.
+struct FinishBackfill {
+  uint64_t begins = 0;
+};
+
+// ---- Recovery from a mirror, proposed by the leader (docs/internals/formats/state.md, "Recovery")
+// ----
+
+// Starts to load the state of a sealed mirror into this store. Nothing may have happened in the
+// store yet. The same command again changes nothing. The tree is read-only from here until
+// ClaimRecovered.
+struct BeginRecovery : outbox::Carried {
+  std::string cluster;  // that wrote the mirror; only for messages
+  // The position at which the mirror is sealed, and the chain over all outbox rows up to there.
+  uint16_t lineage = 0;
+  uint64_t last = 0;
+  uint64_t chain = 0;
+  // Up to here the mirror's data table is complete. The rest is read from its journal.
+  uint64_t checkpoint = 0;
+  uint64_t checkpoint_chain = 0;
+  // Only from a bucket: where the mirror has this state. Only the loader knows what the bytes mean.
+  std::string slot = {};
+  friend bool operator==(const BeginRecovery&, const BeginRecovery&) = default;
+};
+
+// Puts and removes mirrored rows, in this order. Applies only if the recovery's cursor is `from`,
+// and then moves it to `to`. So a repeated or late command does nothing. If a row cannot belong to
+// a tree, the recovery fails, and nothing of this chunk is loaded.
+struct LoadRows {
+  struct Row {
+    std::string key;
+    std::optional<std::string> value;  // unset: the row is removed
+    friend bool operator==(const Row&, const Row&) = default;
+  };
+  std::string from, to;
+  std::vector<Row> rows;
+};
+
+// Ends the loading. With `ok`, the leader has loaded and recounted everything. The tree is then
+// served, if its totals are those of BeginRecovery. Does nothing if rows are missing.
+//
+// Without `ok`, the recovery has failed for good, for the given reason.
+struct FinishRecovery {
+  bool ok = false;
+  std::string reason;
+};
+
+// Says that a cluster has held the fence of a mirror. Of two titles for one place, the one with the
+// higher revision has fenced the other off.
+struct MirrorTitle {
+  uint64_t place = 0;     // differs between a mirror and its copy; 0: no title
+  uint64_t revision = 0;  // of the fence
+  friend bool operator==(const MirrorTitle&, const MirrorTitle&) = default;
+};
+
+// Reports that the mirror belongs to this cluster now. The store continues with the next lineage,
+// with or without a mirror of its own.
+struct ClaimRecovered {
+  uint16_t lineage = 0;  // the loaded one, plus one; from a bucket, any higher one
+  bool mirror_on = false;
+  uint64_t outbox_bytes = uint64_t{1} << 30;
+  bool whole = false;  // as in SetMirror
+  // Both are set from kAuthorityRules on.
+  uint64_t skip = 0;  // as in BeginLineage
+  MirrorTitle title = {};
+};
+
+// ---- A new cluster with the state of an earlier one ----
+
+// The first command of a cluster that begins with the state of an earlier one: with a backup, or
+// with the disk that was left. It begins the next lineage.
+//
+// The earlier cluster may have given out ids that this state does not know, and its objects may
+// still be in the block store. Several clusters may begin with the same state. So the new ids start
+// at a random number.
+//
+// The mirror belongs to the earlier cluster. It stays as it is, and becomes stale.
+struct BeginLineage {
+  uint64_t skip = 0;  // how many ids to leave out, at most kMostSkipped
+};
+inline constexpr uint64_t kMostSkipped = uint64_t{1} << 46;
+
+// ---- Administration ----
+
+// Ends the use of the mirror. The mirror keeps what it has. Superuser only.
+struct DisableMirror {};
+
+// Gives a namespace another name. Everything in it stays as it is. The old name goes on leading to
+// it, and no other namespace can get that name. Answers false if this was done before. Superuser
+// only.
+struct RenameNamespace {
+  std::string from, to;
+};
+
+// Begins to build the mirror anew, from the state as it is now and all changes from here on. This
+// command is the first of these changes. Superuser only.
+struct BeginBackfill {
+  uint64_t outbox_bytes = uint64_t{1} << 30;  // limit of the outbox
+  // The id of another cluster whose mirror may be replaced. Empty: only a mirror of this cluster.
+  std::string replaces;
+  // The leader begins by itself, which it may do only if the mirror is stale.
+  bool only_if_stale = false;
+};
+
+// Reports that an operator has copied all objects of a volume to another place. Superuser only.
+struct MoveVolume {
+  uint32_t number = 0;
+  std::string uri;
+};
+
+// Keeps garbage collection from deleting objects that a backup or an undelete needs: those that
+// exist now, and that become garbage after the position `since`. Replaces the hold with this id.
+// Superuser only; also in safe mode.
+struct HoldObjects {
+  uint64_t id = 0;      // random
+  uint64_t since = 0;   // a packed Position; 0 also holds what is garbage already
+  uint64_t millis = 0;  // from now on; 0 releases the hold
+};
+// The hold with which a cluster keeps the promises of its predecessors. It also covers objects that
+// the cluster has never known. From kAuthorityRules on, only a release shortens it.
+inline constexpr uint64_t kInheritedHold = UINT64_MAX - 1;
+// From kAuthorityRules on, to release this id releases every hold.
+inline constexpr uint64_t kAllHolds = UINT64_MAX;
+
+// ---- Authority (authority_record.h), only for superusers ----
+
+// Reports that the leader has taken the mirror at a new place.
+struct SetMirrorTitle {
+  MirrorTitle title;
+};
+
+// Reports that another cluster has taken the block store or the mirror. It is ignored if an
+// operator has chosen this cluster since the reporter learned `epoch`.
+struct Supersede {
+  uint64_t epoch = 0;
+  bool mirror_lost = false;
+};
+
+// An operator chooses a superseded cluster, which owns its block store again. If it has lost its
+// mirror, that becomes stale.
+struct Reinstate {};
+
+// The replicated settings of a cluster, by name (core/node/raft/settings_agreement.h).
+using Settings = std::map<std::string, uint64_t, std::less<>>;
+// Durations that protect data, in milliseconds.
+inline constexpr char kRetentionSetting[] = "namespace.mirror.retention-minutes";
+inline constexpr char kHistorySetting[] = "namespace.ots.history-minutes";
+inline constexpr char kGcDelaySetting[] = "namespace.gc.delay-seconds";
+inline constexpr char kGoneSetting[] = "namespace.data-server.gone-seconds";
+// In minutes.
+inline constexpr char kTrashSetting[] = "fs.trash.interval";
+// 1 or 0.
+inline constexpr char kSecuredSetting[] = "hadoop.security.authentication";
+inline constexpr char kWaitSetting[] = "whether responses wait for the mirror";
+// Identifies the masters whose files gave these values. Other masters have inherited them.
+inline constexpr char kAuthorSetting[] = "author";
+struct SetSettings {
+  Settings settings;
+};
+
+// Reports an object that no file has, but an earlier moment may need. It becomes garbage.
+struct DiscardObject {
+  BlockId block = 0;
+  Object object;
+};
+
+// ---- Snapshots ----
+
+// Makes a directory snapshottable, or ends that. Superuser only.
+struct AllowSnapshots {
+  std::string path;
+  bool allow = true;
+};
+
+struct CreateSnapshot {
+  std::string path;
+  std::string name;  // empty: one is made of the time
+};
+
+struct DeleteSnapshot {
+  std::string path, name;
+};
+
+// A renamed snapshot no longer belongs to the schedule that has taken it.
+struct RenameSnapshot {
+  std::string path, name, new_name;
+};
+
+// Replaces the schedule of a snapshottable directory. For its owner.
+struct ScheduleSnapshots {
+  std::string path;
+  SnapshotSchedule schedule;
+};
+
+// Takes a scheduled snapshot if it is due, and then deletes the oldest. The leader proposes it.
+struct RunSchedule {
+  InodeId root = 0;
+};
+
+// Reports that a data server has stored the bytes of a Capture. An object that comes too late
+// becomes garbage.
+struct StoreCapture {
+  BlockId block = 0;
+  SnapshotId snapshot = 0;
+  uint64_t last_stamp = 0;  // as the server knew it when it chose the bytes
+  Object object;
+};
+
+// ---- Encryption zones, only for superusers ----
+
+// Makes a zone of an empty directory. The answer is kKeyNeeded until the leader adds the suite.
+struct CreateZone {
+  std::string path;
+  ZoneKey key;
+};
+
+// Starts or cancels the re-encryption of the zone at `path`. The answer to a start is kKeyNeeded
+// until the leader adds the zone's key and its newest version.
+struct ReencryptZone {
+  std::string path;
+  bool start = true;
+  std::string key_name = {}, version = {};
+};
+
+// Records one page of a re-encryption, unless that has ended or its cursor is no longer `from`.
+// Leaves out files that are gone or have another EDEK by now. The leader proposes it.
+struct ReplaceEdeks {
+  struct One {
+    InodeId file_id = 0;
+    Edek before, after;
+  };
+  InodeId zone = 0;
+  uint64_t began = 0;    // as in Reencryption
+  std::string from, to;  // an empty `to` completes it
+  std::vector<One> files = {};
+  uint64_t failures = 0;
+};
+
+// One step of a migration from HDFS (migration.h). Superuser only. Each step may be repeated.
+struct Migrate {
+  enum class Step : uint8_t { kBegin, kReplay, kAdopt, kRecopy, kCutover, kFinish, kAbort };
+  Step step = Step::kBegin;
+  uint64_t id = 0;             // Migration::id; ignored by kBegin
+  std::string arguments = {};  // as the tool has encoded them
+};
+
+using Operation = std::variant<
+    Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
+    ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
+    UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
+    SetQuota, ModifyAclEntries, RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr,
+    RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
+    BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
+    EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
+    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
+    SetStoragePolicy, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject,
+    AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
+    StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
+
+template <typename Op, typename... Ops>
+inline constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
+
+// One mutating call, as it is replicated.
+struct Command {
+  NamespaceId ns = 1;
+  Caller caller;
+  CallId call;
+  Operation operation;
+};
+
+// The payload of one kCommand entry: commands in order, with one timestamp from the leader.
+struct CommandBatch {
+  // The leader's wall clock. Apply never lets time go back.
+  WallMillis wall;
+  // Monotonic milliseconds since the leader's previous batch in this term; 0 for the first one.
+  // Apply adds it to log time, but never more than 10 s. So log time is never faster than real
+  // time.
+  uint64_t elapsed_millis = 0;
+  std::vector<Command> commands;
+};
+
+struct ReadRequest {
+  NamespaceId ns = 1;
+  Caller caller;
+  Query query;
+  SubtreeVerdict subtree = {};
+};
+
+}  // namespace jfs::ns
+
+#endif  // CORE_NS_API_REQUEST_H_

@@ -1,0 +1,66 @@
+#ifndef CORE_NS_API_TOKEN_H_
+#define CORE_NS_API_TOKEN_H_
+
+#include <cstdint>
+#include <string>
+
+#include "core/base/time.h"
+
+// Delegation tokens. A token lets a task log in without a ticket of Kerberos. It holds for all
+// namespaces of the cluster. docs/internals/decisions/0021-tokens.md has the reasons.
+namespace jfs::ns {
+
+// The public part of a token. A client shows all of it.
+struct TokenIdentifier {
+  uint64_t id = 0;        // the position at which it was issued
+  std::string owner;      // "alice@EXAMPLE.COM"
+  std::string renewer;    // the user who may renew it, or empty
+  std::string real_user;  // the proxy user who has asked for it, or empty
+  // These are only for clients. Log time decides when a token ends.
+  WallMillis issued, last;
+
+  friend bool operator==(const TokenIdentifier&, const TokenIdentifier&) = default;
+};
+
+struct Token {
+  TokenIdentifier identifier;
+  std::string password;
+
+  friend bool operator==(const Token&, const Token&) = default;
+};
+
+// The answer to RenewToken.
+struct TokenExpiry {
+  WallMillis at;
+
+  friend bool operator==(const TokenExpiry&, const TokenExpiry&) = default;
+};
+
+// Makes a token for the caller, and answers it. The leader has checked that the caller may have
+// one.
+struct IssueToken {
+  std::string owner, renewer, real_user;
+  std::string password;       // random bytes of the leader
+  uint64_t renew_millis = 0;  // it expires after so much log time, unless it is renewed
+  uint64_t max_millis = 0;    // no renewal keeps it for longer
+};
+
+// Lets a token live for `renew_millis` from now. Only for its renewer.
+struct RenewToken {
+  Token token;
+  uint64_t renew_millis = 0;
+};
+
+// Ends a token. Only for its owner and its renewer.
+struct CancelToken {
+  TokenIdentifier identifier;
+};
+
+// Asks for a token with its password, to check a login. Only a master itself may ask this.
+struct FindToken {
+  TokenIdentifier identifier;
+};
+
+}  // namespace jfs::ns
+
+#endif  // CORE_NS_API_TOKEN_H_

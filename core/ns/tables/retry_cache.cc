@@ -1,0 +1,79 @@
+#include "core/ns/tables/retry_cache.h"
+
+#include <string>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/base/status_macros.h"
+#include "core/ns/rows/keys.h"
+
+namespace jfs::ns {
+
+absl::StatusOr<std::optional<RetryRecord>> RetryCache::Lookup(const kv::View& view,
+                                                              const CallId& call) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> key, index_.Find(view, call));
+  if (!key.has_value()) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(auto row, ReadRecord<RetryRecord>(view, *key));
+  if (!row.has_value() || row->record.call != call) return CorruptRow(*key);
+  return std::move(row->record);
+}
+
+absl::Status RetryCache::Insert(const kv::View& view, uint64_t index, uint32_t ordinal,
+                                const RetryRecord& record, RowWriter* rows) {
+  const std::string key = RetryKey(index, ordinal);
+  const std::string value = EncodeRecord(record);
+  CHECK(key > newest_key_) << "calls are remembered in log order";
+  CHECK_GE(record.log_time_millis, newest_millis_);
+  newest_key_ = key;
+  newest_millis_ = record.log_time_millis;
+  Entry entry{{record.call, index, ordinal, RetryRowBytes(key, value), record.log_time_millis},
+              rows->Insert(key, value)};
+  JFS_RETURN_IF_ERROR(index_.Add(view, entry.row, rows->batch()));
+  if (oldest_.size() + 1 == totals().rows && oldest_.size() < window_) {
+    oldest_.push_back(std::move(entry));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<uint64_t> RetryCache::OldestAge(const kv::View& view, uint64_t now_millis) {
+  if (oldest_.empty()) {
+    // Not from the first key: the store would have to skip all that were deleted.
+    const std::string lower = RetryKey(totals().from_index, 0);
+    const auto at = view.Scan(lower, EndOf(PrefixOf(Prefix::kRetry)));
+    for (; at->Valid() && oldest_.size() < window_; at->Next()) {
+      JFS_ASSIGN_OR_RETURN(CallIndex::Row row, CallIndex::Parse(at->key(), at->value()));
+      oldest_.push_back({std::move(row), RowHash(at->key(), at->value())});
+    }
+    JFS_RETURN_IF_ERROR(at->status());
+    if (oldest_.empty()) return CorruptRow(lower);
+  }
+  return now_millis - oldest_.front().row.log_time_millis;
+}
+
+absl::Status RetryCache::RemoveOldest(const kv::View& view, RowWriter* rows) {
+  const Entry entry = std::move(oldest_.front());
+  oldest_.pop_front();
+  rows->Remove(RetryKey(entry.row.index, entry.row.ordinal), entry.row_hash);
+  return index_.Remove(view, entry.row, rows->batch());
+}
+
+absl::Status RetryCache::Expire(const kv::View& view, uint64_t now_millis, uint64_t keep_millis,
+                                RowWriter* rows) {
+  while (totals().rows > 0) {
+    JFS_ASSIGN_OR_RETURN(const uint64_t age, OldestAge(view, now_millis));
+    if (age < keep_millis) break;
+    JFS_RETURN_IF_ERROR(RemoveOldest(view, rows));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RetryCache::EvictTo(const kv::View& view, uint64_t limit, uint64_t now_millis,
+                                 RowWriter* rows) {
+  while (totals().bytes > limit) {
+    JFS_ASSIGN_OR_RETURN(evicted_age_millis_, OldestAge(view, now_millis));
+    JFS_RETURN_IF_ERROR(RemoveOldest(view, rows));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::ns

@@ -1,0 +1,70 @@
+#ifndef CORE_NS_TABLES_RETRY_CACHE_H_
+#define CORE_NS_TABLES_RETRY_CACHE_H_
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/kv/view.h"
+#include "core/ns/api/request.h"
+#include "core/ns/rows/call_index.h"
+#include "core/ns/rows/records.h"
+#include "core/ns/rows/rows.h"
+
+namespace jfs::ns {
+
+// Remembers calls and their replies. The rows have the key (log index, number of the command in its
+// entry), so that they are written and removed in order. Memory has only the oldest few.
+//
+// `view` must show all that was written to `rows`. Statuses are read errors or corrupt rows.
+class RetryCache {
+ public:
+  // `window`: how many rows are read ahead for their removal.
+  explicit RetryCache(RetryTotals totals = {}, size_t window = 1)
+      : index_(totals, kIndexRowsPerWindow * window), window_(window) {}
+
+  // Returns what is remembered of `call`, if anything.
+  absl::StatusOr<std::optional<RetryRecord>> Lookup(const kv::View& view, const CallId& call);
+
+  // Remembers a call. REQUIRES: (index, ordinal) comes after all others, and record.log_time_millis
+  // is not less than theirs.
+  absl::Status Insert(const kv::View& view, uint64_t index, uint32_t ordinal,
+                      const RetryRecord& record, RowWriter* rows);
+  // Removes the rows of commands that were applied at least `keep_millis` of log time ago.
+  absl::Status Expire(const kv::View& view, uint64_t now_millis, uint64_t keep_millis,
+                      RowWriter* rows);
+  // Removes the oldest rows until at most `limit` bytes are left.
+  absl::Status EvictTo(const kv::View& view, uint64_t limit, uint64_t now_millis, RowWriter* rows);
+
+  const RetryTotals& totals() const { return index_.totals(); }
+  // Returns how old, in log time, the last row was that the byte limit pushed out. 0: none since
+  // the process started.
+  uint64_t evicted_age_millis() const { return evicted_age_millis_; }
+
+ private:
+  static constexpr size_t kIndexRowsPerWindow = 16;
+
+  struct Entry {
+    CallIndex::Row row;
+    uint64_t row_hash = 0;
+  };
+
+  // Returns the age of the oldest row, which is then in oldest_. REQUIRES: there is one.
+  absl::StatusOr<uint64_t> OldestAge(const kv::View& view, uint64_t now_millis);
+  absl::Status RemoveOldest(const kv::View& view, RowWriter* rows);
+
+  CallIndex index_;
+  size_t window_;
+  std::deque<Entry> oldest_;  // the first rows, without a gap
+  std::string newest_key_;    // of the last Insert, for its preconditions
+  uint64_t newest_millis_ = 0;
+  uint64_t evicted_age_millis_ = 0;
+};
+
+}  // namespace jfs::ns
+
+#endif  // CORE_NS_TABLES_RETRY_CACHE_H_

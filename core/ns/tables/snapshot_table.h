@@ -1,0 +1,83 @@
+#ifndef CORE_NS_TABLES_SNAPSHOT_TABLE_H_
+#define CORE_NS_TABLES_SNAPSHOT_TABLE_H_
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "core/ns/rows/rows.h"
+#include "core/ns/rows/snapshot_rows.h"
+#include "core/ns/tables/directory_tree.h"
+
+namespace jfs::ns {
+
+// The snapshots and snapshottable directories of all namespaces, all in memory. Their rows are
+// mirrored, so only a mutation may change them.
+class SnapshotTable {
+ public:
+  // Of a cluster, as in HDFS. Deleted snapshots count until they are cleaned up.
+  static constexpr size_t kMaxSnapshots = 65536;
+
+  struct Snapshot {
+    InodeId root = 0;
+    SnapshotRecord record;
+  };
+  struct Root {
+    SnapshotRootRecord record;
+    std::vector<SnapshotId> ids;  // ascending
+    std::map<std::string, SnapshotId, std::less<>> names;
+  };
+
+  // Takes in a stored row, and returns false if it cannot be decoded. REQUIRES: key order.
+  bool Restore(std::string_view key, std::string_view value);
+
+  // Nothing here shows deleted snapshots, except deleted().
+  bool empty() const { return snapshots_.empty(); }
+  size_t size() const { return snapshots_.size(); }
+  const std::map<InodeId, Root>& roots() const { return roots_; }
+  const std::map<SnapshotId, Snapshot>& deleted() const { return deleted_; }
+  // The roots with a schedule, by when it is due.
+  const std::set<std::pair<WallMillis, InodeId>>& schedules() const { return schedules_; }
+  const Snapshot* Find(SnapshotId id) const;                         // or null
+  SnapshotId FindByName(InodeId root, std::string_view name) const;  // or 0
+  // Ascending, and valid until the next change.
+  std::span<const SnapshotId> In(const SnapshotRange& range) const;
+
+  // Return the snapshots that contain an inode, also an unlinked directory, in time linear in its
+  // depth. Equal sets give equal results.
+  Viewers ViewersOf(const Directory* directory) const;
+  Viewers ViewersOf(const Directory* parent, const FileRecord& file) const;
+  // Returns one range for each root, which spans its viewers with an id from `first` on.
+  Viewers Span(Viewers viewers, SnapshotId first = 0) const;
+
+  void PutRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows);
+  void RemoveRoot(InodeId root, RowWriter* rows);  // REQUIRES: it has no snapshots
+  // Adds a snapshot with the id header().next, or changes one. REQUIRES: a root, unless deleted.
+  void Put(SnapshotId id, const Snapshot& snapshot, RowWriter* rows);
+  void RemoveDeleted(SnapshotId id, RowWriter* rows);
+
+  const SnapshotHeader& header() const { return header_; }
+  SnapshotHeader& header() { return header_; }
+  // Writes the header if it has changed. Call it at the end of each log entry.
+  void Finish(RowWriter* rows);
+
+ private:
+  Viewers Collect(const Directory* directory, InodeId file, const SnapshotTrace& trace) const;
+  void RememberRoot(InodeId root, const SnapshotRootRecord& record);
+  void Remember(SnapshotId id, const Snapshot& snapshot);
+  // Returns the hash of the snapshot's row, or 0 if it has none.
+  uint64_t Forget(SnapshotId id);
+
+  SnapshotHeader header_, written_;
+  uint64_t header_hash_ = 0;
+  std::map<InodeId, Root> roots_;
+  std::map<SnapshotId, Snapshot> snapshots_, deleted_;
+  std::set<std::pair<WallMillis, InodeId>> schedules_;
+};
+
+}  // namespace jfs::ns
+
+#endif  // CORE_NS_TABLES_SNAPSHOT_TABLE_H_

@@ -1,0 +1,425 @@
+#include "core/ns/tree/tree_changes.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/check.h"
+#include "core/base/hash.h"
+#include "core/base/status_macros.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/acl.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/retired_objects.h"
+
+namespace jfs::ns {
+namespace {
+
+std::string DirectoryEntry(InodeId id) {
+  EntryRecord record;
+  record.type = FileType::kDirectory;
+  record.directory = id;
+  return EncodeRecord(record);
+}
+
+std::string FileEntry(const FileRecord& file) {
+  EntryRecord record;
+  record.file = file;
+  return EncodeRecord(record);
+}
+
+// Adds the entry of an inode, or removes it if `value` is empty.
+void WriteEntry(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
+                uint64_t old_hash, std::string_view value) {
+  const Viewers viewers = tx->snapshots().ViewersOf(parent);
+  tx->WriteTreeRow(viewers, EntryKey(parent->id, name), old_hash, value);
+  if (viewers.empty()) return;
+  const uint64_t hash = Hash64(name, Mix64(id));
+  tx->ChangeFeatures(parent, [&](DirectoryFeatures& features) {
+    features.trace.digest += value.empty() ? 0 - hash : hash;
+  });
+}
+
+void RemoveDirectoryEntry(Transaction* tx, const Directory& directory) {
+  const uint64_t hash =
+      RowHash(EntryKey(directory.parent->id, directory.name), DirectoryEntry(directory.id));
+  WriteEntry(tx, directory.parent, directory.name, directory.id, hash, "");
+}
+
+// Keeps an inode that was moved or unlinked in the snapshots that contained it `before`, and out of
+// those at its new place.
+void MarkMoved(Transaction* tx, const Viewers& before, SnapshotTrace* trace) {
+  if (tx->state().bugs.Has(PlantedBug::kN41MoveLeavesSnapshots)) return;
+  trace->moved = tx->snapshots().header().next;
+  trace->viewers = before;
+}
+
+// Takes a directory out of its parent, and puts it into `to` unless that is null.
+void Relink(Transaction* tx, Directory* directory, Directory* to = nullptr,
+            std::string_view name = {}) {
+  const Viewers before = tx->snapshots().ViewersOf(directory);
+  tx->tree().Unlink(directory, tx->batch());
+  if (to != nullptr) tx->tree().Link(directory, to, name, tx->batch());
+  if (tx->snapshots().ViewersOf(directory) == before) return;
+  tx->ChangeFeatures(directory,
+                     [&](DirectoryFeatures& features) { MarkMoved(tx, before, &features.trace); });
+}
+
+// For callers that do not have the file's directory.
+Viewers FindViewers(Transaction* tx, const FileRecord& file) {
+  if (tx->snapshots().empty()) return {};
+  const auto place = ReadFilePlace(tx->view(), file.id);
+  tx->Fail(place.status());
+  // The command has resolved the file, unless it is creating it.
+  if (!place.ok() || !place->has_value()) return {};
+  return tx->snapshots().ViewersOf(tx->tree().FindCached((*place)->directory), file);
+}
+
+uint64_t Space(const FileRecord& file) { return file.charged_bytes() * file.replication; }
+
+void PutPendingDelete(Transaction* tx, InodeId id, const PendingDeleteRecord& record) {
+  tx->Fail(tx->state().pending_deletes.Put(tx->view(), id, record, &tx->rows()));
+}
+
+absl::Status RemovePendingDelete(Transaction* tx, InodeId id) {
+  return tx->state().pending_deletes.Remove(tx->view(), id, &tx->rows());
+}
+
+std::string PlaceOf(InodeId directory, std::string_view name) {
+  return EncodeRecord(FilePlaceRecord{directory, std::string(name)});
+}
+
+void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
+              const FileRecord& file) {
+  const LeaseId lease = tx->LeaseFor(file.holder);
+  tx->state().open_files.Put(file.id, {parent->id, std::string(name), file.holder, lease},
+                             &tx->rows());
+}
+
+// Ends the lease of a file whose entry was removed, and removes its other rows or marks them for
+// it.
+void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
+                 const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
+  const Viewers viewers = tx->snapshots().ViewersOf(parent, file);
+  tx->RemoveTreeRow(viewers, FilePlaceKey(file.id), PlaceOf(parent->id, name));
+  tx->Fail(tx->kept().KeepNames(viewers, {.files = 1}));
+  if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
+  const auto unfinished = tx->state().migration.Find(tx->view(), file.id);
+  tx->Fail(unfinished.status());
+  if (unfinished.ok()) tx->state().migration.Put(file.id, *unfinished, {}, &tx->rows());
+  if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
+    for (size_t i = 0; i < file.inline_blocks.size(); ++i)
+      RetireObject(tx, {viewers, file.id, file.replication, i}, file.inline_blocks[i]);
+  }
+  const bool block_rows = blocks == Blocks::kRemoved && file.block_count > kInlineBlocks;
+  if (block_rows || file.xattr_count > 0)
+    PutPendingDelete(tx, file.id, {.viewers = viewers, .replication = file.replication});
+}
+
+// Removes at most *left rows whose keys start with `prefix`, and subtracts their number from *left.
+// If *left is 0 then, there may be more rows.
+absl::Status RemoveRows(Transaction* tx, const Viewers& viewers, const std::string& prefix,
+                        uint64_t* left) {
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
+  for (const CopiedRow& row : rows) tx->RemoveTreeRow(viewers, row.key, row.value);
+  *left -= rows.size();
+  return absl::OkStatus();
+}
+
+// Removes at most *left rows of a removed file's blocks, like RemoveRows.
+absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteRecord& pending,
+                             uint64_t* left) {
+  const Viewers& viewers = pending.viewers;
+  const std::string prefix = BlocksOf(file);
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
+  for (const CopiedRow& row : rows) {
+    Block block;
+    uint32_t index = 0;
+    if (!ParseBlockKey(row.key, &file, &index) || !DecodeRecord(row.value, &block))
+      return CorruptRow(row.key);
+    RetireObject(tx, {viewers, file, pending.replication, index}, block);
+    tx->RemoveTreeRow(viewers, row.key, row.value);
+  }
+  *left -= rows.size();
+  return absl::OkStatus();
+}
+
+absl::Status RemoveUnlinkedFile(Transaction* tx, InodeId id, const PendingDeleteRecord& pending,
+                                uint64_t* left) {
+  JFS_RETURN_IF_ERROR(RemoveBlockRows(tx, id, pending, left));
+  if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, pending.viewers, XAttrsOf(id), left));
+  if (*left == 0) return absl::OkStatus();
+  --*left;
+  return RemovePendingDelete(tx, id);
+}
+
+absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteRecord progress,
+                                     uint64_t* left) {
+  JFS_ASSIGN_OR_RETURN(Directory* const directory, tx->tree().Find(tx->view(), id));
+  CHECK(directory != nullptr) << "unlinked directory " << id << " is not known";
+  const Viewers viewers = tx->snapshots().ViewersOf(directory);
+  const std::string entries = EntriesOf(id);
+  // Starts after the rows that earlier steps removed. Otherwise the store would have to skip all
+  // its deleted rows again.
+  std::string lower = EntryKey(id, progress.cursor);
+  if (!progress.cursor.empty()) lower.push_back('\0');
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), lower, EndOf(entries), *left));
+  for (const CopiedRow& row : rows) {
+    EntryRecord entry;
+    InodeId parent = 0;
+    std::string_view name;
+    if (!ParseEntryKey(row.key, &parent, &name) || !DecodeRecord(row.value, &entry)) {
+      return CorruptRow(row.key);
+    }
+    tx->RemoveTreeRow(viewers, row.key, row.value);
+    progress.cursor = std::string(name);
+    if (entry.type == FileType::kFile) {
+      ReleaseFile(tx, directory, name, entry.file);
+      continue;
+    }
+    JFS_ASSIGN_OR_RETURN(Directory* const child,
+                         FindSubdirectory(tx->tree(), tx->view(), *directory, entry.directory));
+    Relink(tx, child);
+    PutPendingDelete(tx, child->id, {.directory = true});
+  }
+  *left -= rows.size();
+  if (*left > 0 && directory->features().xattr_count > 0) {
+    JFS_RETURN_IF_ERROR(RemoveRows(tx, viewers, XAttrsOf(id), left));
+  }
+  if (*left == 0) {
+    PutPendingDelete(tx, id, progress);
+    return absl::OkStatus();
+  }
+  tx->RemoveDirectory(directory);
+  --*left;
+  return RemovePendingDelete(tx, id);
+}
+
+}  // namespace
+
+std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth, uint16_t mode,
+                                     uint16_t last_mode, std::optional<uint16_t> unmasked,
+                                     const std::string& owner) {
+  for (size_t i = at->directories.size() - 1; i < depth; ++i) {
+    Directory* const parent = at->directories.back();
+    const std::string_view name = at->path.name(i);
+    // A path by inode id is shorter than the one that it stands for.
+    if (i >= kMaxNewDepth && tx->limits().rules >= kSnapshotRules)
+      return Refuse(Code::kTreeTooDeep, {at->path.Prefix(i), std::to_string(kMaxNewDepth)});
+    JFS_RETURN_IF_REFUSED(CheckNewName(tx->limits(), at->path, i, parent));
+    JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), parent, {.names = 1}));
+    const InodeId id = tx->NewInodeId();
+    DirectoryRecord record;
+    KeptAcl acl =
+        InheritedAcl(parent->features().acl, i + 1 == at->path.depth() ? last_mode : mode, unmasked,
+                     /*directory=*/true);
+    record.mode = acl.mode;
+    record.features.acl = std::move(acl.entries);
+    record.owner = owner;
+    record.group = parent->group;
+    record.mtime = tx->wall();
+    at->directories.push_back(AddSubdirectory(tx, parent, name, id, record));
+    tx->AddEvent(at->directories.front(), {.kind = FileEvent::Kind::kCreateDirectory,
+                                           .path = at->path.Prefix(i + 1),
+                                           .owner = owner,
+                                           .group = record.group,
+                                           .mode = record.mode});
+  }
+  return std::nullopt;
+}
+
+Directory* AddSubdirectory(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
+                           const DirectoryRecord& record) {
+  Directory* const made = tx->AddDirectory(id, record);
+  tx->tree().Link(made, parent, name, tx->batch());
+  ++parent->counts.directories;
+  tx->TouchEntries(parent);
+  WriteEntry(tx, parent, name, id, 0, DirectoryEntry(id));
+  tx->MarkChanged();
+  return made;
+}
+
+void RaiseLevels(Transaction* tx, Directory* to, size_t depth, uint64_t levels) {
+  for (; depth > 0; --depth, ++levels, to = to->parent) {
+    if (levels <= kMaxNewDepth + to->features().extra_levels) continue;
+    tx->ChangeFeatures(to, [levels](DirectoryFeatures& features) {
+      features.extra_levels = static_cast<uint32_t>(levels - kMaxNewDepth);
+    });
+  }
+}
+
+void AddFile(Transaction* tx, Directory* parent, std::string_view name, const FileRecord& file) {
+  WriteEntry(tx, parent, name, file.id, 0, FileEntry(file));
+  tx->rows().Insert(FilePlaceKey(file.id), PlaceOf(parent->id, name));
+  tx->tree().AddFiles(parent, 1, file.length, Space(file));
+  tx->TouchEntries(parent);
+  if (file.open) {
+    PutLease(tx, parent, name, file);
+  }
+  tx->MarkChanged();
+}
+
+void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const EntryRow& old,
+                const FileRecord& file) {
+  if (old.record.file == file) return;
+  EntryRecord entry{.file = file};
+  const bool in_snapshot = !tx->snapshots().ViewersOf(parent, file).empty();
+  // The file may grow to its old length again, with other bytes.
+  if (file.length < old.record.file.length && in_snapshot) ++entry.file.trace.digest;
+  // If no snapshot has the file, its entry was saved when the file came here.
+  tx->WriteTreeRow(in_snapshot ? tx->snapshots().ViewersOf(parent) : Viewers(),
+                   EntryKey(parent->id, name), old.hash, EncodeRecord(entry));
+  const uint64_t bytes = file.length - old.record.file.length;
+  const bool closing = old.record.file.open && !file.open;
+  uint64_t space = Space(file) - Space(old.record.file);
+  if (closing && tx->state().bugs.Has(PlantedBug::kN07RestNotGivenBack)) space = 0;
+  if (bytes != 0 || space != 0) {
+    tx->tree().AddFiles(parent, 0, bytes, space);
+    tx->Touch(parent);
+  }
+  if (closing) {
+    tx->state().open_files.Remove(file.id, &tx->rows());
+  } else if (file.open && (!old.record.file.open || file.holder != old.record.file.holder)) {
+    PutLease(tx, parent, name, file);
+  }
+  if (file.open) tx->state().open_files.NoteEntry(file.id, file);
+  tx->MarkChanged();
+}
+
+void RemoveFile(Transaction* tx, Directory* parent, std::string_view name, const EntryRow& old,
+                Counted counted, Blocks blocks) {
+  const FileRecord& file = old.record.file;
+  WriteEntry(tx, parent, name, file.id, old.hash, "");
+  if (counted == Counted::kYes) {
+    tx->tree().AddFiles(parent, uint64_t{0} - 1, uint64_t{0} - file.length,
+                        uint64_t{0} - Space(file));
+  }
+  tx->TouchEntries(parent);
+  ReleaseFile(tx, parent, name, file, blocks);
+  tx->MarkChanged();
+}
+
+void RemoveDirectory(Transaction* tx, Directory* directory, Counted counted) {
+  Directory* const parent = directory->parent;
+  CHECK(parent != nullptr);
+  RemoveDirectoryEntry(tx, *directory);
+  Relink(tx, directory);
+  if (counted == Counted::kYes) --parent->counts.directories;
+  tx->TouchEntries(parent);
+  if (directory->empty() && directory->features().xattr_count == 0) {
+    tx->RemoveDirectory(directory);
+  } else {
+    PutPendingDelete(tx, directory->id, {.directory = true});
+  }
+  tx->MarkChanged();
+}
+
+void MoveFile(Transaction* tx, Directory* from, std::string_view from_name, const EntryRow& old,
+              Directory* to, std::string_view to_name) {
+  FileRecord file = old.record.file;
+  const Viewers viewers = tx->snapshots().ViewersOf(from, file);
+  if (tx->snapshots().ViewersOf(to, file) != viewers) MarkMoved(tx, viewers, &file.trace);
+  WriteEntry(tx, from, from_name, file.id, old.hash, "");
+  WriteEntry(tx, to, to_name, file.id, 0, FileEntry(file));
+  const std::string place = FilePlaceKey(file.id);
+  tx->WriteTreeRow(viewers, place, RowHash(place, PlaceOf(from->id, from_name)),
+                   PlaceOf(to->id, to_name));
+  if (from != to) {
+    tx->tree().AddFiles(from, uint64_t{0} - 1, uint64_t{0} - file.length,
+                        uint64_t{0} - Space(file));
+    tx->tree().AddFiles(to, 1, file.length, Space(file));
+  }
+  if (file.open) PutLease(tx, to, to_name, file);
+  tx->TouchEntries(from);
+  tx->TouchEntries(to);
+  tx->MarkChanged();
+}
+
+void MoveDirectory(Transaction* tx, Directory* directory, Directory* to, std::string_view to_name) {
+  Directory* const from = directory->parent;
+  RemoveDirectoryEntry(tx, *directory);
+  Relink(tx, directory, to, to_name);
+  --from->counts.directories;
+  ++to->counts.directories;
+  WriteEntry(tx, to, to_name, directory->id, 0, DirectoryEntry(directory->id));
+  tx->NoteChange(directory, /*moved=*/true);
+  tx->Touch(directory);
+  tx->TouchEntries(from);
+  tx->TouchEntries(to);
+  tx->MarkChanged();
+}
+
+void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& block,
+              uint64_t old_hash) {
+  CHECK_LT(index, file->block_count);
+  if (index >= kInlineBlocks) {
+    tx->WriteTreeRow(FindViewers(tx, *file), BlockKey(file->id, static_cast<uint32_t>(index)),
+                     old_hash, EncodeRecord(block));
+    // The file's own row may stay the same, so that UpdateFile would not mark a change.
+    tx->MarkChanged();
+    return;
+  }
+  if (index == file->inline_blocks.size()) {
+    file->inline_blocks.push_back(block);
+  } else {
+    file->inline_blocks[index] = block;
+  }
+}
+
+absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64_t index) {
+  State& state = tx->state();
+  // The position that this mutation gets.
+  state.blocks_moved = Position::Of(state.counters.lineage, state.counters.sequence + 1);
+  if (state.Bound()) {
+    state.counters.highest_moved_block = std::max(state.counters.highest_moved_block, block);
+  }
+  JFS_ASSIGN_OR_RETURN(std::vector<FaultRow> faults, state.faults.Find(tx->view(), block));
+  for (FaultRow& row : faults) {
+    state.faults.Remove(row, &tx->rows());
+    row.record.file_id = file;
+    row.record.index = index;
+    state.faults.Insert(row, &tx->rows());
+  }
+  return absl::OkStatus();
+}
+
+void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,
+                      const Object& successor) {
+  if (!last.object.exists()) return;
+  RetireObject(tx, {FindViewers(tx, file), file.id, file.replication, file.block_count - 1}, last,
+               successor);
+}
+
+void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash) {
+  CHECK(file->block_count > 0);
+  if (!tx->state().bugs.Has(PlantedBug::kD11DeathNotNoted)) RetireLastObject(tx, *file, last);
+  --file->block_count;
+  file->length -= last.bytes;
+  if (file->block_count >= kInlineBlocks) {
+    tx->WriteTreeRow(FindViewers(tx, *file),
+                     BlockKey(file->id, static_cast<uint32_t>(file->block_count)), row_hash, "");
+  } else {
+    file->inline_blocks.pop_back();
+  }
+}
+
+absl::Status RemoveUnlinked(Transaction* tx, uint64_t max_rows) {
+  // A row that snapshots keep, or have kept, changes about so many.
+  constexpr uint64_t kRowsPerKeptRow = 4;
+  const uint64_t max_kept = (max_rows + kRowsPerKeptRow - 1) / kRowsPerKeptRow;
+  JFS_ASSIGN_OR_RETURN(const std::vector<Block> freed, tx->kept().CleanUp(max_kept));
+  for (const Block& block : freed) BuryExtent(tx, block.id, block.object);
+
+  uint64_t left = tx->snapshots().empty() ? max_rows : max_kept;
+  while (left > 0 && !tx->state().pending_deletes.empty()) {
+    const auto [id, pending] = tx->state().pending_deletes.front();
+    JFS_RETURN_IF_ERROR(pending.record.directory
+                            ? RemoveUnlinkedDirectory(tx, id, pending.record, &left)
+                            : RemoveUnlinkedFile(tx, id, pending.record, &left));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::ns
