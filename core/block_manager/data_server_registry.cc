@@ -66,7 +66,8 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   server.in_service_since = stays ? before->in_service_since : now;
   if (before != nullptr && !server.ready) server.left = before->left;
   std::erase_if(server.predecessors, [](const std::string& id) { return !IsServerId(id); });
-  if (server.predecessors.size() > kMaxPredecessors) server.predecessors.resize(kMaxPredecessors);
+  if (server.predecessors.size() > DataServerInfo::kMaxPredecessors)
+    server.predecessors.resize(DataServerInfo::kMaxPredecessors);
   server.capacity = std::min(server.capacity, kMaxBytes);
   server.used = std::min(server.used, kMaxBytes);
   server.remaining = std::min(server.remaining, kMaxBytes);

@@ -34,8 +34,7 @@ class DataServerRegistry {
   static constexpr Duration kAwaited = 5 * 60 * kSecond;
   // Dead servers are shown for so long.
   static constexpr Duration kRemembered = 60 * 60 * kSecond;
-  static constexpr size_t kMaxServers = 10'000;   // alive and dead ones
-  static constexpr size_t kMaxPredecessors = 16;  // of one server
+  static constexpr size_t kMaxServers = 10'000;  // alive and dead ones
 
   // Takes a heartbeat. InvalidArgument names a field that cannot be right. ResourceExhausted: there
   // are too many servers.

@@ -1,6 +1,7 @@
 #ifndef CORE_BLOCKS_HEARTBEAT_H_
 #define CORE_BLOCKS_HEARTBEAT_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -47,6 +48,8 @@ const char* AdminStateName(AdminState state);
 
 // A data server as it describes itself in a heartbeat.
 struct DataServerInfo {
+  static constexpr size_t kMaxPredecessors = 16;
+
   std::string id;       // stays the same when the server restarts
   std::string address;  // numeric
   std::string host_name;

@@ -177,7 +177,7 @@ void Heartbeats::UpdatePredecessors(const ::jfs::jindo::ReportDataServerResponse
   for (const std::string& id : answer.returned()) std::erase(predecessors_, id);
   for (const std::string& id : answer.replaced()) {
     if (std::ranges::count(predecessors_, id) > 0) continue;
-    if (predecessors_.size() == blocks::DataServerRegistry::kMaxPredecessors) {
+    if (predecessors_.size() == blocks::DataServerInfo::kMaxPredecessors) {
       predecessors_.erase(predecessors_.begin());
     }
     predecessors_.push_back(id);

@@ -11,8 +11,8 @@
 
 #include "absl/status/status.h"
 
-#include "core/block_manager/data_server_registry.h"
 #include "core/blocks/cache_reports.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/task_group.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/jindo/proto/jindo.pb.h"
