@@ -36,7 +36,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   CheckRoundTrip(bytes, blocks::DecodeMasterResponse, blocks::EncodeMasterResponse);
   CheckRoundTrip(bytes, blocks::DecodeBlockToken, blocks::EncodeBlockToken);
   CheckRoundTrip(bytes, blocks::DecodeOwnerMarker, blocks::EncodeOwnerMarker);
-  CheckRoundTrip(bytes, blocks::ParseCharterName, blocks::CharterName);
+  CheckRoundTrip(bytes, blocks::ParseClusterMarkerName, blocks::ClusterMarkerName);
   CheckRoundTrip(bytes, blocks::CacheFile::KeyOf, [](const blocks::CacheKey& key) {
     return blocks::CacheFile::NameOf(key).substr(sizeof blocks::CacheFile::kFolder);
   });

@@ -246,7 +246,7 @@ class BackupHold final : private blocks::BackupSteps {
       findings->Add(Concat("The contents of its files are held in the block store until ",
                            absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, os::LocalZone()), "."),
                     {{"held_until", absl::ToUnixMillis(until_)}});
-      if (AwaitCharters()) return;
+      if (AwaitClusterMarkers()) return;
       Complain(
           kBackup,
           "WARNING: no data server has recorded the hold in the block store yet. Until one has, a "
@@ -256,14 +256,14 @@ class BackupHold final : private blocks::BackupSteps {
 
  private:
   // Returns whether the block store knows the hold, so that later owners keep it.
-  bool AwaitCharters() const {
+  bool AwaitClusterMarkers() const {
     IpcClient client(MakeOptions());
     for (int poll = 0; poll < 80; ++poll) {
       const Result<ClusterReport> report = GetClusterReport(&client);
       if (!report.ok() || CountLive(*report) == 0 || report->superseded()) return false;
       const auto lags = [&](const ClusterReport::Volume& volume) {
-        return volume.servers() > 0 && volume.has_chartered() &&
-               volume.chartered() < manifest_.position;
+        return volume.servers() > 0 && volume.has_marker_position() &&
+               volume.marker_position() < manifest_.position;
       };
       if (std::ranges::none_of(report->volumes(), lags)) return true;
       std::this_thread::sleep_for(std::chrono::milliseconds(250));

@@ -54,13 +54,13 @@ absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
 
 void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
   cluster_ = volumes.empty() ? 0 : ClusterOf(volumes.front().id);
-  standing_.branch = volumes.empty() ? 0 : volumes.front().branch;
+  cluster_mode_.branch = volumes.empty() ? 0 : volumes.front().branch;
   volume_tags_.clear();
   for (const ns::VolumeInfo& volume : volumes) volume_tags_[volume.number] = TagOf(volume.id);
 }
 
-void BlockManager::FollowStanding(const ns::Namespace& state) {
-  standing_ = state.standing();
+void BlockManager::FollowClusterMode(const ns::Namespace& state) {
+  cluster_mode_ = state.cluster_mode();
   agreed_gone_ = state.setting(ns::kGoneSetting) * kMillisecond;
   const ns::MirrorRecord mirror = state.mirror().record;
   oldest_retained_ = {mirror.state == ns::MirrorState::kOn ? mirror.floor.value_or(UINT64_MAX)
@@ -72,14 +72,14 @@ void BlockManager::FollowStanding(const ns::Namespace& state) {
     mirrored_stamp_ = UINT64_MAX;
     awaited_ = {};
   } else if (mirror.mirrored >= awaited_.sequence) {
-    const Awaited now{state.position().sequence(), standing_.last_stamp};
+    const Awaited now{state.position().sequence(), cluster_mode_.last_stamp};
     mirrored_stamp_ = mirror.mirrored >= now.sequence ? now.stamp : awaited_.stamp;
     awaited_ = now;
   }
 }
 
 bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
-  if (state != nullptr) FollowStanding(*state);
+  if (state != nullptr) FollowClusterMode(*state);
   if (state == nullptr || state->volume_count() == volume_count()) return false;
   SetVolumes(state->volumes());
   if (volume_count() == 0) return false;
@@ -91,9 +91,10 @@ bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
 // ---- Calls of data servers ----
 
 bool BlockManager::ShowsRollback(const DataServerInfo& server, const ns::Namespace& state) const {
-  return server.cluster == cluster_ && server.seen.branch == standing_.branch &&
+  return server.cluster == cluster_ && server.seen.branch == cluster_mode_.branch &&
          !DescendsFrom({server.seen.position, server.seen.last_stamp},
-                       Source{state.position(), standing_}.sighting(), state.authority().gaps);
+                       MasterState{state.position(), cluster_mode_}.observed_position(),
+                       state.authority().gaps);
 }
 
 bool BlockManager::IsForeign(uint64_t cluster) const {
@@ -104,7 +105,7 @@ absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
   if (server.cluster != 0 && IsForeign(server.cluster)) {
     return ForeignCluster(server.cluster, cluster_);
   }
-  if (server.ready && server.cluster != 0 && server.seen.branch != standing_.branch) {
+  if (server.ready && server.cluster != 0 && server.seen.branch != cluster_mode_.branch) {
     server.ready = false;
     server.problem = "it still works for the masters of another cluster on this block store";
   }
@@ -114,7 +115,7 @@ absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
 }
 
 absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& request) const {
-  if (request.legacy && standing_.finalized) {
+  if (request.legacy && cluster_mode_.finalized) {
     return absl::FailedPreconditionError(
         "This data server is too old for this cluster. Upgrade it.");
   }
@@ -145,10 +146,10 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
 MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Reply& reply,
                                      Micros now) {
   MasterResponse response{.position = reply.position,
-                          .standing = standing_,
+                          .cluster_mode = cluster_mode_,
                           .mirrored_stamp = mirrored_stamp_,
                           .oldest_retained = oldest_retained_};
-  if (request.legacy) response.standing.reset();
+  if (request.legacy) response.cluster_mode.reset();
   std::visit(
       [&]<typename Value>(const Value& value) {
         if constexpr (std::is_same_v<Value, ns::BlockRecoveries>) {
@@ -160,7 +161,7 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
       reply.value);
   // Earlier data servers cannot decode the flag.
   if (auto* const state = std::get_if<ns::BlockState>(&response.value))
-    state->block.object.lost &= standing_.extents;
+    state->block.object.lost &= cluster_mode_.extents;
   return response;
 }
 
@@ -189,7 +190,7 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
                   [now](const auto& one) { return now > one.second.polled + kRecoveryLifetime; });
   }
   // The store may be that of a living cluster.
-  if (standing_.mode == ns::Standing::Mode::kPast) return {};
+  if (cluster_mode_.kind == ns::ClusterMode::Kind::kPast) return {};
   Tasks tasks = OrdersFor(poll.server, now);
   // A restart ends a drain, so the next process must not get the order again.
   orders_.erase(poll.server);
@@ -200,7 +201,7 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
       tasks.claims.push_back(claim);
     }
   }
-  if (standing_.mode == ns::Standing::Mode::kSuperseded) return {.claims = tasks.claims};
+  if (cluster_mode_.kind == ns::ClusterMode::Kind::kSuperseded) return {.claims = tasks.claims};
   std::map<ns::BlockId, const ReplicaReport*> reported;
   for (const ReplicaReport& replica : poll.replicas) reported[replica.block] = &replica;
 
@@ -425,7 +426,7 @@ BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const n
   if (open) token.generation_stamp = block.generation_stamp;
   if (!block.object.exists()) return token;
   token.object = block.object;
-  token.object.lost &= standing_.extents;  // as in Respond
+  token.object.lost &= cluster_mode_.extents;  // as in Respond
   token.policy = CachePolicyOf(policy);
   token.bytes = std::min(block.bytes, block.object.bytes);
   const auto tag = volume_tags_.find(block.object.volume);
@@ -438,14 +439,14 @@ void BlockManager::Suspect(ns::InodeId file, ns::BlockId block) {
 }
 
 absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {
-  if (standing_.mode == ns::Standing::Mode::kPast) {
+  if (cluster_mode_.kind == ns::ClusterMode::Kind::kPast) {
     return absl::InvalidArgumentError(
         "A clone, or a cluster in recovery mode, cannot own the block store.");
   }
   std::map<uint32_t, VolumeStatus> newest;
   for (const DataServerInfo& server : servers_.live()) {
     for (const VolumeStatus& volume : server.volumes) {
-      if (!server.ready || server.seen.branch != standing_.branch ||
+      if (!server.ready || server.seen.branch != cluster_mode_.branch ||
           volume.role == StoreRole::kUnknown)
         continue;
       VolumeStatus& known = newest.try_emplace(volume.number, volume).first->second;
@@ -476,7 +477,7 @@ absl::StatusOr<const DataServerInfo*> BlockManager::Drain(std::string_view name,
                " this name. Give ADDRESS:PORT as `nameraft status` shows it."));
   }
   const DataServerInfo& server = *named.front();
-  if (!Source{.standing = standing_}.acts())
+  if (!MasterState{.cluster_mode = cluster_mode_}.acts())
     return absl::FailedPreconditionError("This cluster is read-only, and cannot store replicas.");
   if (!drains && IsExcluded(server))
     return absl::FailedPreconditionError(

@@ -57,7 +57,7 @@ class BlockManager {
   void SetVolumes(const std::vector<ns::VolumeInfo>& volumes);
   size_t volume_count() const { return volume_tags_.size(); }
   uint64_t cluster() const { return cluster_; }  // 0: there is no volume yet
-  const ns::Standing& standing() const { return standing_; }
+  const ns::ClusterMode& cluster_mode() const { return cluster_mode_; }
 
   // ---- Calls of data servers ----
 
@@ -146,7 +146,7 @@ class BlockManager {
     uint64_t sequence = 0, stamp = 0;
   };
 
-  void FollowStanding(const ns::Namespace& state);
+  void FollowClusterMode(const ns::Namespace& state);
   bool IsForeign(uint64_t cluster) const;
   bool IsExcluded(const DataServerInfo& server) const;
   // Returns at least `count` servers that should cache a block, if there are so many.
@@ -163,7 +163,7 @@ class BlockManager {
   DataServerRegistry servers_;
   CacheMap caches_;
   uint64_t cluster_ = 0;
-  ns::Standing standing_;
+  ns::ClusterMode cluster_mode_;
   uint64_t mirrored_stamp_ = UINT64_MAX;         // see MasterResponse
   ns::Position oldest_retained_ = {UINT64_MAX};  // likewise
   Awaited awaited_;

@@ -56,7 +56,7 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
                        const NetworkPlace& reader, size_t locations) {
   const ns::Block last = file.last_block.value_or(ns::Block());
   const bool open = file.under_construction && !file.last_block_complete;
-  if (open && manager.standing().mode == ns::Standing::Mode::kPast) {
+  if (open && manager.cluster_mode().kind == ns::ClusterMode::Kind::kPast) {
     return LocateFile(manager, ns, WithStoredBytesOnly(file), writers, reader, locations);
   }
   // All of the last block is stored, and its writer has not gone on yet.

@@ -12,7 +12,7 @@ VolumeHealth HealthOfVolume(const DataServerRegistry& servers, uint32_t number) 
     for (const VolumeStatus& volume : server.volumes) {
       if (volume.number != number) continue;
       ++out.servers;
-      out.chartered = std::max(out.chartered, volume.chartered);
+      out.marker_position = std::max(out.marker_position, volume.marker_position);
       out.readable = out.readable && volume.readable;
       out.writable = out.writable && volume.writable;
       if (volume.role != kUnknown && (out.role == kUnknown || volume.claims > claims)) {

@@ -13,7 +13,7 @@ struct VolumeHealth {
   bool readable = false, writable = false;  // there are such servers, and all say so
   // Owner markers are only added, so the server that has seen most of them is right.
   StoreRole role = StoreRole::kUnknown;
-  ns::Position chartered = {};  // the highest
+  ns::Position marker_position = {};  // the highest
 };
 
 VolumeHealth HealthOfVolume(const DataServerRegistry& servers, uint32_t number);

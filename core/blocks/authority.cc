@@ -13,28 +13,29 @@ bool FollowsInSameCluster(uint64_t later, uint64_t earlier) {
 }
 
 // A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
-Sighting Source::sighting() const {
-  const bool stamped = standing.finalized && standing.mode != ns::Standing::Mode::kPast;
-  return {position, stamped ? standing.last_stamp : 0};
+ObservedPosition MasterState::observed_position() const {
+  const bool stamped = cluster_mode.finalized && cluster_mode.kind != ns::ClusterMode::Kind::kPast;
+  return {position, stamped ? cluster_mode.last_stamp : 0};
 }
 
-bool Source::acts() const {
-  return standing.mode == ns::Standing::Mode::kLive ||
-         standing.mode == ns::Standing::Mode::kSafeMode;
+bool MasterState::acts() const {
+  return cluster_mode.kind == ns::ClusterMode::Kind::kLive ||
+         cluster_mode.kind == ns::ClusterMode::Kind::kSafeMode;
 }
 
-bool Source::Owns(uint64_t stamp) const {
-  const uint64_t first = (uint64_t{position.lineage() - 1u} << ns::kLineageShift) + standing.branch;
-  return stamp >= first && (stamp <= standing.last_stamp ||
-                            FollowsInSameCluster(stamp, std::max(first, standing.last_stamp)));
+bool MasterState::Owns(uint64_t stamp) const {
+  const uint64_t first =
+      (uint64_t{position.lineage() - 1u} << ns::kLineageShift) + cluster_mode.branch;
+  return stamp >= first && (stamp <= cluster_mode.last_stamp ||
+                            FollowsInSameCluster(stamp, std::max(first, cluster_mode.last_stamp)));
 }
 
-bool Source::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const {
+bool MasterState::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const {
   return FollowsInSameCluster(replica_stamp, block_stamp) ||
          (replica_stamp > block_stamp && Owns(replica_stamp));
 }
 
-bool Source::HasCapture(const OpenBlock& replica, const ns::Capture& capture) const {
+bool MasterState::HasCapture(const OpenBlock& replica, const ns::Capture& capture) const {
   const uint64_t stamp = replica.generation_stamp, first = capture.block.generation_stamp;
   // A later stamp of an earlier cluster may follow a truncation.
   const bool same_writer =
@@ -44,7 +45,8 @@ bool Source::HasCapture(const OpenBlock& replica, const ns::Capture& capture) co
          replica.prefix.bytes <= capture.stored_bytes;
 }
 
-bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps) {
+bool DescendsFrom(const ObservedPosition& seen, const ObservedPosition& now,
+                  std::span<const ns::StampGap> gaps) {
   if (seen.position > now.position) return false;
   if (seen.last_stamp == 0) return true;
   return seen.last_stamp <= now.last_stamp &&
@@ -54,47 +56,48 @@ bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns:
          });
 }
 
-Authority::Authority(const Source& source, StoreRole role, bool present, PlantedBugs bugs)
-    : source_(source), role_(role), bugs_(bugs) {
-  using Mode = ns::Standing::Mode;
-  const Mode mode = source.standing.mode;
-  const bool live = mode == Mode::kLive ||
-                    (mode == Mode::kSafeMode && bugs.Has(PlantedBug::kD43DeletesInSafeMode));
+Authority::Authority(const MasterState& master_state, StoreRole role, bool present,
+                     PlantedBugs bugs)
+    : master_state_(master_state), role_(role), bugs_(bugs) {
+  using Kind = ns::ClusterMode::Kind;
+  const Kind kind = master_state.cluster_mode.kind;
+  const bool live = kind == Kind::kLive ||
+                    (kind == Kind::kSafeMode && bugs.Has(PlantedBug::kD43DeletesInSafeMode));
   believed_ = live && present && role != StoreRole::kSuperseded;
 }
 
 bool Authority::MayDeleteGarbage(uint64_t stamp) const {
   if (role() != StoreRole::kGuest) return role() == StoreRole::kOwner;
-  return source_.Owns(stamp) || bugs_.Has(PlantedBug::kD37GuestDeletesOlder);
+  return master_state_.Owns(stamp) || bugs_.Has(PlantedBug::kD37GuestDeletesOlder);
 }
 
 // The orphans of a guest may be replicas that it has preserved for the owner.
 bool Authority::MayDeleteOrphan(uint64_t stamp, uint64_t before_stamp) const {
-  return role() == StoreRole::kOwner && (LineageOf(stamp) < source_.position.lineage() ||
-                                         (source_.Owns(stamp) && stamp < before_stamp));
+  return role() == StoreRole::kOwner && (LineageOf(stamp) < master_state_.position.lineage() ||
+                                         (master_state_.Owns(stamp) && stamp < before_stamp));
 }
 
 bool Authority::MayRemoveReplica(uint64_t stamp) const {
-  return believed_ && (role_ == StoreRole::kOwner || source_.Owns(stamp));
+  return believed_ && (role_ == StoreRole::kOwner || master_state_.Owns(stamp));
 }
 
 Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& known,
                             bool needs_room) const {
   using enum Disposal::Action;
   const uint64_t stamp = replica.generation_stamp;
-  const bool can_preserve = source_.standing.finalized && replica.bytes > 0;
+  const bool can_preserve = master_state_.cluster_mode.finalized && replica.bytes > 0;
   // Also a stale one: it has the beginning of the block, and the others may yet be lost.
   if (!needs_room && known.open && !known.writers.empty()) return {kKeep};
   if (!needs_room && known.IsCapturedIn(replica.bytes)) return {kKeep};
-  if (!needs_room && source_.MirrorLacks(stamp)) return {kKeep};
-  const bool own = source_.Owns(stamp);
+  if (!needs_room && master_state_.MirrorLacks(stamp)) return {kKeep};
+  const bool own = master_state_.Owns(stamp);
   if (!MayRemoveReplica(stamp)) {
     return needs_room ? Disposal{kQuarantine, can_preserve && !own} : Disposal{kKeep};
   }
   const bool missed =
       stamp <= known.forced_stamp && (replica.bytes > known.forced_bytes || replica.corrupt);
   if (own) {
-    const bool deleted = known.block.id == 0 && source_.standing.mirrored;
+    const bool deleted = known.block.id == 0 && master_state_.cluster_mode.mirrored;
     return {missed ? kQuarantine : kRemove, can_preserve && deleted};
   }
   // The cluster was restored or recovered since, and may never have heard of these bytes.

@@ -19,22 +19,22 @@ namespace jfs::blocks {
 bool FollowsInSameCluster(uint64_t later, uint64_t earlier);
 
 // A state as a witness remembers it.
-struct Sighting {
+struct ObservedPosition {
   ns::Position position;
   uint64_t last_stamp = 0;  // 0: the state is past, or not finalized
-  friend auto operator<=>(const Sighting&, const Sighting&) = default;
+  friend auto operator<=>(const ObservedPosition&, const ObservedPosition&) = default;
 };
 
 // The state that has given an answer. Several clusters can have one id, and take turns at one
 // address.
-struct Source {
+struct MasterState {
   ns::Position position = ns::Position::Of(1, 0);
-  ns::Standing standing = {};
+  ns::ClusterMode cluster_mode = {};
   uint64_t mirrored_stamp = UINT64_MAX;         // see MasterResponse
   ns::Position oldest_retained = {UINT64_MAX};  // likewise
 
-  Owner cluster() const { return {standing.branch, position.lineage()}; }
-  Sighting sighting() const;
+  Owner cluster() const { return {cluster_mode.branch, position.lineage()}; }
+  ObservedPosition observed_position() const;
   // Returns whether the cluster changes the store without being asked by an operator.
   bool acts() const;
   // Returns whether that cluster has handed out a generation stamp or an object's stamp, by now.
@@ -54,7 +54,8 @@ struct Source {
 
 // Returns whether the state `now`, which has these gaps, may be `seen` or have come from it. If it
 // was read later and does not, the masters' disks were rolled back.
-bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps);
+bool DescendsFrom(const ObservedPosition& seen, const ObservedPosition& now,
+                  std::span<const ns::StampGap> gaps);
 
 // What becomes of a replica that no writer uses.
 struct Disposal {
@@ -75,9 +76,9 @@ class Authority {
   Authority() = default;
   // `role` is what the store says of the source's cluster. `present`: the store has been asked, and
   // no witness has seen a later state of that cluster.
-  Authority(const Source& source, StoreRole role, bool present, PlantedBugs bugs = {});
+  Authority(const MasterState& master_state, StoreRole role, bool present, PlantedBugs bugs = {});
 
-  const Source& source() const { return source_; }
+  const MasterState& master_state() const { return master_state_; }
   // Returns the role by which objects are deleted: kUnknown unless the answer can be believed.
   StoreRole role() const { return believed_ ? role_ : StoreRole::kUnknown; }
 
@@ -93,7 +94,7 @@ class Authority {
   Disposal Dispose(const OpenBlock& replica, const ns::BlockState& known, bool needs_room) const;
 
  private:
-  Source source_;
+  MasterState master_state_;
   StoreRole role_ = StoreRole::kUnknown;
   bool believed_ = false;
   PlantedBugs bugs_;

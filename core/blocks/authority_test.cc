@@ -13,13 +13,14 @@ class AuthorityTest : public ::testing::Test {
   static constexpr uint64_t kSkip = uint64_t{1} << 36;
   static constexpr uint64_t kOlder = 5, kOwn = (uint64_t{1} << ns::kLineageShift) + kSkip + 5;
 
-  Authority As(StoreRole role, bool present = true) const { return {source_, role, present}; }
+  Authority As(StoreRole role, bool present = true) const { return {master_state_, role, present}; }
   Disposal Dispose(StoreRole role, uint64_t stamp, const ns::BlockState& known,
                    bool needs_room = false) const {
     return As(role).Dispose({.generation_stamp = stamp, .bytes = 10}, known, needs_room);
   }
 
-  Source source_{ns::Position::Of(2, 9), {.branch = kSkip, .last_stamp = kOwn, .finalized = true}};
+  MasterState master_state_{ns::Position::Of(2, 9),
+                            {.branch = kSkip, .last_stamp = kOwn, .finalized = true}};
 };
 
 TEST(DescendsFromTest, TellsHistoriesApartThatHavePassedTheSamePosition) {
@@ -38,10 +39,10 @@ TEST(DescendsFromTest, TellsHistoriesApartThatHavePassedTheSamePosition) {
 }
 
 TEST_F(AuthorityTest, HistoryExpiresOnlyInALiveState) {
-  using enum ns::Standing::Mode;
-  for (const auto mode : {kLive, kSafeMode, kSuperseded, kPast}) {
-    source_.standing.mode = mode;
-    EXPECT_EQ(As(StoreRole::kUnknown).MayExpireHistory(), mode == kLive);
+  using enum ns::ClusterMode::Kind;
+  for (const auto kind : {kLive, kSafeMode, kSuperseded, kPast}) {
+    master_state_.cluster_mode.kind = kind;
+    EXPECT_EQ(As(StoreRole::kUnknown).MayExpireHistory(), kind == kLive);
   }
 }
 
@@ -63,9 +64,9 @@ TEST_F(AuthorityTest, AStateInDoubtDestroysNothing) {
   EXPECT_TRUE(destroys(As(StoreRole::kOwner)));
   EXPECT_FALSE(destroys(As(StoreRole::kOwner, /*present=*/false)));
   EXPECT_FALSE(destroys(As(StoreRole::kSuperseded)));
-  using Mode = ns::Standing::Mode;
-  for (const Mode mode : {Mode::kSafeMode, Mode::kSuperseded, Mode::kPast}) {
-    source_.standing.mode = mode;
+  using Kind = ns::ClusterMode::Kind;
+  for (const Kind kind : {Kind::kSafeMode, Kind::kSuperseded, Kind::kPast}) {
+    master_state_.cluster_mode.kind = kind;
     EXPECT_FALSE(destroys(As(StoreRole::kOwner)));
   }
 }
@@ -96,7 +97,7 @@ TEST_F(AuthorityTest, NoReplicaWithBytesThatAFileLacksIsRemoved) {
 }
 
 TEST_F(AuthorityTest, WhatAnotherStateMayNeedIsPreserved) {
-  source_.standing.mirrored = true;
+  master_state_.cluster_mode.mirrored = true;
   EXPECT_EQ(Dispose(StoreRole::kOwner, kOwn, {}), (Disposal{kRemove, true}));
   EXPECT_EQ(Dispose(StoreRole::kGuest, kOlder, {}), Disposal{kKeep});
   EXPECT_EQ(Dispose(StoreRole::kGuest, kOlder, {}, /*needs_room=*/true),
@@ -104,9 +105,9 @@ TEST_F(AuthorityTest, WhatAnotherStateMayNeedIsPreserved) {
 }
 
 TEST_F(AuthorityTest, TheReplicaOfASiblingIsNotCurrent) {
-  EXPECT_TRUE(source_.IsCurrent(kOlder + 1, kOlder));
-  EXPECT_TRUE(source_.IsCurrent(kOwn, kOlder));
-  EXPECT_FALSE(source_.IsCurrent(kOwn + kSkip, kOwn));
+  EXPECT_TRUE(master_state_.IsCurrent(kOlder + 1, kOlder));
+  EXPECT_TRUE(master_state_.IsCurrent(kOwn, kOlder));
+  EXPECT_FALSE(master_state_.IsCurrent(kOwn + kSkip, kOwn));
 }
 
 }  // namespace

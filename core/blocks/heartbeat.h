@@ -27,8 +27,8 @@ struct VolumeStatus {
   bool readable = true;  // the store answers, and has the volume's marker
   bool writable = true;  // the last attempt to store something has succeeded
   StoreRole role = StoreRole::kUnknown;
-  uint32_t claims = 0;          // owner markers in the store
-  ns::Position chartered = {};  // the store knows the cluster's promises up to here
+  uint32_t claims = 0;                // owner markers in the store
+  ns::Position marker_position = {};  // the store knows the cluster's promises up to here
   friend bool operator==(const VolumeStatus&, const VolumeStatus&) = default;
 };
 
@@ -36,7 +36,7 @@ struct VolumeStatus {
 struct SeenPosition {
   uint64_t branch = 0;
   ns::Position position;
-  uint64_t last_stamp = 0;  // as in Sighting
+  uint64_t last_stamp = 0;  // as in ObservedPosition
 };
 
 // How well a server can keep new replicas: as well as its best disk.

@@ -136,32 +136,32 @@ void ValueFields(Archive& a, T& value) {
 
 // What legacy responses lack.
 template <typename Archive, typename S, typename T>
-void StandingFields(Archive& a, S& standing, T& value) {
-  a.Choice(standing.mode, ns::Standing::Mode::kPast);
-  a.Number(standing.branch);
-  a.Number(standing.last_stamp);
+void ClusterModeFields(Archive& a, S& cluster_mode, T& value) {
+  a.Choice(cluster_mode.kind, ns::ClusterMode::Kind::kPast);
+  a.Number(cluster_mode.branch);
+  a.Number(cluster_mode.last_stamp);
   // One byte has all three, as it had the first alone.
-  auto rules = static_cast<uint8_t>(standing.snapshots   ? 3
-                                    : standing.extents   ? 2
-                                    : standing.finalized ? 1
-                                                         : 0);
+  auto rules = static_cast<uint8_t>(cluster_mode.snapshots   ? 3
+                                    : cluster_mode.extents   ? 2
+                                    : cluster_mode.finalized ? 1
+                                                             : 0);
   a.Choice(rules, uint8_t{3});
   if constexpr (!std::is_const_v<S>) {
-    standing.finalized = rules >= 1;
-    standing.extents = rules >= 2;
-    standing.snapshots = rules >= 3;
+    cluster_mode.finalized = rules >= 1;
+    cluster_mode.extents = rules >= 2;
+    cluster_mode.snapshots = rules >= 3;
   }
-  if (standing.snapshots) {
-    a.Flag(standing.captures);
+  if (cluster_mode.snapshots) {
+    a.Flag(cluster_mode.captures);
     if constexpr (kIs<T, ns::BlockState>) a.Number(value.captured_bytes);
   }
-  a.Flag(standing.mirrored);
+  a.Flag(cluster_mode.mirrored);
   if constexpr (kIs<T, ns::VolumeList>) {
-    ns::TitleFields(a, value.charter.mirror);
-    a.Number(value.charter.hold_seconds);
-    a.Number(value.charter.retention_seconds);
-    a.Number(value.charter_version);
-    ns::TitleFields(a, value.fenced);
+    ns::FencingTokenFields(a, value.cluster_marker.mirror);
+    a.Number(value.cluster_marker.hold_seconds);
+    a.Number(value.cluster_marker.retention_seconds);
+    a.Number(value.marker_version);
+    ns::FencingTokenFields(a, value.fenced);
     a.Number(value.epoch);
     ns::GapFields(a, value.gaps);
     a.Number(value.last_stamp);
@@ -211,10 +211,10 @@ constexpr auto kCallFields = [](auto& archive, auto& call) { CallFields(archive,
 template <typename Response>
 auto ResponseFields(Response& response) {
   return [&response](auto& archive, auto& value) {
-    if (response.standing.has_value()) {
+    if (response.cluster_mode.has_value()) {
       archive.Number(response.mirrored_stamp);
       archive.Number(response.oldest_retained.packed);
-      StandingFields(archive, *response.standing, value);
+      ClusterModeFields(archive, *response.cluster_mode, value);
     }
     ValueFields(archive, value);
   };
@@ -233,7 +233,7 @@ std::string EncodeMasterRequest(const MasterRequest& request) {
 }
 
 std::string EncodeMasterResponse(const MasterResponse& response) {
-  return EncodeMessage(!response.standing.has_value(), response.position.packed, response.value,
+  return EncodeMessage(!response.cluster_mode.has_value(), response.position.packed, response.value,
                        ResponseFields(response));
 }
 
@@ -246,7 +246,7 @@ std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes) {
 
 std::optional<MasterResponse> DecodeMasterResponse(std::string_view bytes) {
   MasterResponse response;
-  if (IsLegacy(bytes)) response.standing.reset();
+  if (IsLegacy(bytes)) response.cluster_mode.reset();
   if (!DecodeMessage(bytes, &response.position.packed, &response.value, ResponseFields(response))) {
     return std::nullopt;
   }

@@ -104,11 +104,12 @@ struct MasterResponse {
                    ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures>;
   ns::Position position;  // of the state that has answered
   Value value;
-  std::optional<ns::Standing> standing =
-      ns::Standing();  // of that state; unset for a legacy request
-  // The mirror knows all blocks that were opened with a stamp up to this one. Only with `standing`.
+  std::optional<ns::ClusterMode> cluster_mode =
+      ns::ClusterMode();  // of that state; unset for a legacy request
+  // The mirror knows all blocks that were opened with a stamp up to this one. Only with
+  // `cluster_mode`.
   uint64_t mirrored_stamp = UINT64_MAX;
-  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket; only with `standing`
+  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket; only with `cluster_mode`
   friend bool operator==(const MasterResponse&, const MasterResponse&) = default;
 };
 

@@ -85,7 +85,8 @@ TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   for (const MasterResponse::Value& value : values) {
     const MasterResponse response{ns::Position::Of(2, 9), value,
-                                  ns::Standing{ns::Standing::Mode::kPast, 1, 2, true, true}, 3};
+                                  ns::ClusterMode{ns::ClusterMode::Kind::kPast, 1, 2, true, true},
+                                  3};
     const std::string bytes = EncodeMasterResponse(response);
     EXPECT_TRUE(DecodeMasterResponse(bytes) == response) << value.index();
     EXPECT_FALSE(DecodeMasterResponse("\3" + bytes.substr(1)));

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view kOwnerMagic = "NROWNER1";
 
-bool HasFencedOff(const ns::MirrorTitle& later, const ns::MirrorTitle& earlier) {
+bool HasFencedOff(const ns::FencingToken& later, const ns::FencingToken& earlier) {
   return later.place != 0 && later.place == earlier.place && later.revision > earlier.revision;
 }
 
@@ -71,48 +71,51 @@ StoreRole RoleOf(const Owner& self, std::span<const Owner> owners) {
   return was_owner ? StoreRole::kSuperseded : StoreRole::kGuest;
 }
 
-std::string CharterName(const PostedCharter& charter) {
-  const ns::Charter& terms = charter.terms;
-  return Concat(charter.author.branch, "x", charter.author.lineage, "x", charter.version, "x",
-                terms.mirror.place, "x", terms.mirror.revision, "x", terms.hold_seconds, "x",
-                terms.retention_seconds);
+std::string ClusterMarkerName(const StoredClusterMarker& cluster_marker) {
+  const ns::ClusterMarker& terms = cluster_marker.terms;
+  return Concat(cluster_marker.author.branch, "x", cluster_marker.author.lineage, "x",
+                cluster_marker.version, "x", terms.mirror.place, "x", terms.mirror.revision, "x",
+                terms.hold_seconds, "x", terms.retention_seconds);
 }
 
-std::optional<PostedCharter> ParseCharterName(std::string_view name) {
+std::optional<StoredClusterMarker> ParseClusterMarkerName(std::string_view name) {
   std::array<uint64_t, 7> numbers = {};
   size_t count = 0;
   for (const absl::string_view part : absl::StrSplit(ToAbsl(name), 'x')) {
     if (count == numbers.size() || !absl::SimpleAtoi(part, &numbers[count++])) return std::nullopt;
   }
   const auto [branch, lineage, version, place, revision, hold, retention] = numbers;
-  const PostedCharter charter{
+  const StoredClusterMarker cluster_marker{
       {branch, static_cast<uint16_t>(lineage)}, version, {{place, revision}, hold, retention}};
-  return CharterName(charter) == name ? std::optional(charter) : std::nullopt;
+  return ClusterMarkerName(cluster_marker) == name ? std::optional(cluster_marker) : std::nullopt;
 }
 
-const PostedCharter* FindCharter(std::span<const PostedCharter> charters, uint64_t branch) {
-  const PostedCharter* newest = nullptr;
-  const auto age = [](const PostedCharter& one) {
+const StoredClusterMarker* FindClusterMarker(std::span<const StoredClusterMarker> cluster_markers,
+                                             uint64_t branch) {
+  const StoredClusterMarker* newest = nullptr;
+  const auto age = [](const StoredClusterMarker& one) {
     return std::tie(one.author.lineage, one.version);
   };
-  for (const PostedCharter& one : charters) {
+  for (const StoredClusterMarker& one : cluster_markers) {
     if (one.author.branch == branch && (newest == nullptr || age(one) > age(*newest)))
       newest = &one;
   }
   return newest;
 }
 
-bool Inherits(const ns::MirrorTitle& fenced, const Owner& owner,
-              std::span<const PostedCharter> charters) {
-  const PostedCharter* const charter = FindCharter(charters, owner.branch);
-  return charter != nullptr && HasFencedOff(fenced, charter->terms.mirror);
+bool Inherits(const ns::FencingToken& fenced, const Owner& owner,
+              std::span<const StoredClusterMarker> cluster_markers) {
+  const StoredClusterMarker* const cluster_marker =
+      FindClusterMarker(cluster_markers, owner.branch);
+  return cluster_marker != nullptr && HasFencedOff(fenced, cluster_marker->terms.mirror);
 }
 
-uint64_t PromisedSeconds(const Owner& self, const ns::MirrorTitle& fenced,
-                         std::span<const PostedCharter> charters) {
+uint64_t PromisedSeconds(const Owner& self, const ns::FencingToken& fenced,
+                         std::span<const StoredClusterMarker> cluster_markers) {
   uint64_t seconds = 0;
-  for (const PostedCharter& one : charters) {
-    if (one.author == self || FindCharter(charters, one.author.branch) != &one) continue;
+  for (const StoredClusterMarker& one : cluster_markers) {
+    if (one.author == self || FindClusterMarker(cluster_markers, one.author.branch) != &one)
+      continue;
     // Whoever continues a mirror retains its moments anyway.
     const bool continues = HasFencedOff(fenced, one.terms.mirror);
     seconds =

@@ -53,25 +53,26 @@ const char* RoleName(StoreRole role);
 StoreRole RoleOf(const Owner& self, std::span<const Owner> owners);
 
 // A charter in the store. All of it is in the object's name, so one listing reads them all.
-struct PostedCharter {
+struct StoredClusterMarker {
   Owner author;
   uint64_t version = 0;
-  ns::Charter terms;
-  friend bool operator==(const PostedCharter&, const PostedCharter&) = default;
+  ns::ClusterMarker terms;
+  friend bool operator==(const StoredClusterMarker&, const StoredClusterMarker&) = default;
 };
-std::string CharterName(const PostedCharter& charter);
-std::optional<PostedCharter> ParseCharterName(std::string_view name);
+std::string ClusterMarkerName(const StoredClusterMarker& cluster_marker);
+std::optional<StoredClusterMarker> ParseClusterMarkerName(std::string_view name);
 // Returns the newest charter of a branch, or null.
-const PostedCharter* FindCharter(std::span<const PostedCharter> charters, uint64_t branch);
+const StoredClusterMarker* FindClusterMarker(std::span<const StoredClusterMarker> cluster_markers,
+                                             uint64_t branch);
 
 // Returns whether a guest whose recovery ended with the title `fenced` has thereby fenced off the
 // owner, and so takes over without an operator.
-bool Inherits(const ns::MirrorTitle& fenced, const Owner& owner,
-              std::span<const PostedCharter> charters);
+bool Inherits(const ns::FencingToken& fenced, const Owner& owner,
+              std::span<const StoredClusterMarker> cluster_markers);
 // Returns for how long `self` must keep all present objects when it takes over. No clock is asked,
 // so the time since a charter was posted does not count.
-uint64_t PromisedSeconds(const Owner& self, const ns::MirrorTitle& fenced,
-                         std::span<const PostedCharter> charters);
+uint64_t PromisedSeconds(const Owner& self, const ns::FencingToken& fenced,
+                         std::span<const StoredClusterMarker> cluster_markers);
 
 }  // namespace jfs::blocks
 

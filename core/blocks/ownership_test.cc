@@ -24,29 +24,31 @@ TEST(OwnershipTest, TheLastMarkerCounts) {
 }
 
 TEST(OwnershipTest, OnlyWhoHasFencedTheOwnersPresentMirrorInherits) {
-  const PostedCharter former{kCreator, 1, {{7, 3}}}, present{kCreator, 2, {{8, 20}}};
-  const std::vector<PostedCharter> charters = {present, former, {kRestored, 9, {{9, 1}}}};
-  EXPECT_TRUE(Inherits({8, 21}, kCreator, charters));
-  EXPECT_FALSE(Inherits({8, 19}, kCreator, charters)) << "the owner has taken the mirror back";
-  EXPECT_FALSE(Inherits({7, 21}, kCreator, charters)) << "the owner has moved its mirror";
-  EXPECT_FALSE(Inherits({9, 21}, kCreator, charters)) << "that is the mirror of a guest";
+  const StoredClusterMarker former{kCreator, 1, {{7, 3}}}, present{kCreator, 2, {{8, 20}}};
+  const std::vector<StoredClusterMarker> cluster_markers = {
+      present, former, {kRestored, 9, {{9, 1}}}};
+  EXPECT_TRUE(Inherits({8, 21}, kCreator, cluster_markers));
+  EXPECT_FALSE(Inherits({8, 19}, kCreator, cluster_markers))
+      << "the owner has taken the mirror back";
+  EXPECT_FALSE(Inherits({7, 21}, kCreator, cluster_markers)) << "the owner has moved its mirror";
+  EXPECT_FALSE(Inherits({9, 21}, kCreator, cluster_markers)) << "that is the mirror of a guest";
   EXPECT_FALSE(Inherits({8, 21}, kCreator, {}));
 }
 
 TEST(OwnershipTest, ASuccessorKeepsWhatOthersHavePromised) {
-  const std::vector<PostedCharter> charters = {{kCreator, 1, {{8, 1}, 900, 0}},
-                                               {kCreator, 2, {{8, 1}, 50, 70}},
-                                               {kRestored, 1, {{}, 800, 0}}};
-  EXPECT_EQ(PromisedSeconds(kRestored, {}, charters), 70u);
-  EXPECT_EQ(PromisedSeconds(kRestored, {8, 2}, charters), 50u);
+  const std::vector<StoredClusterMarker> cluster_markers = {{kCreator, 1, {{8, 1}, 900, 0}},
+                                                            {kCreator, 2, {{8, 1}, 50, 70}},
+                                                            {kRestored, 1, {{}, 800, 0}}};
+  EXPECT_EQ(PromisedSeconds(kRestored, {}, cluster_markers), 70u);
+  EXPECT_EQ(PromisedSeconds(kRestored, {8, 2}, cluster_markers), 50u);
 }
 
-TEST(OwnershipTest, ACharterIsItsName) {
-  const PostedCharter charter{kRestored, 3, {{UINT64_MAX, 5}, 6, 7}};
-  EXPECT_EQ(ParseCharterName(CharterName(charter)), charter);
+TEST(OwnershipTest, AClusterMarkerIsItsName) {
+  const StoredClusterMarker cluster_marker{kRestored, 3, {{UINT64_MAX, 5}, 6, 7}};
+  EXPECT_EQ(ParseClusterMarkerName(ClusterMarkerName(cluster_marker)), cluster_marker);
   for (const char* name :
        {"", "1x2x3x4x5x6", "1x2x3x4x5x6x7x8", "1x65537x3x4x5x6x7", "01x2x3x4x5x6x7"}) {
-    EXPECT_FALSE(ParseCharterName(name)) << name;
+    EXPECT_FALSE(ParseClusterMarkerName(name)) << name;
   }
 }
 

@@ -214,14 +214,14 @@ absl::Status DataNode::PollMasters() {
   if (!volumes_->ready().ok()) return absl::OkStatus();
   ns::InodeId after = 0;
   do {
-    Source source;
+    MasterState master_state;
     JFS_ASSIGN_OR_RETURN(
         const Tasks tasks,
-        masters_.Ask<Tasks>(Poll{id_, after, recovery_.ReportsAfter(after)}, &source));
+        masters_.Ask<Tasks>(Poll{id_, after, recovery_.ReportsAfter(after)}, &master_state));
     // Other masters have taken the address, and the volumes have not noticed it yet.
-    if (source.cluster() != volumes_->self()) break;
+    if (master_state.cluster() != volumes_->self()) break;
     for (const Tasks::Claim& claim : tasks.claims) {
-      JFS_RETURN_IF_ERROR(volumes_->Claim(source.cluster(), claim));
+      JFS_RETURN_IF_ERROR(volumes_->Claim(master_state.cluster(), claim));
     }
     drainer_.OnTasks(tasks);
     recovery_.OnTasks(after, tasks);

@@ -41,7 +41,7 @@ absl::Status CheckWriter(const Context& context, const WriteOperation& operation
   const WriteRequest& request = operation.request;
   const uint64_t stamp = std::max(request.generation_stamp, request.new_generation_stamp);
   const uint64_t granted = operation.token.generation_stamp;
-  if (stamp == granted || (stamp < granted && context.masters->last_source().Owns(stamp))) {
+  if (stamp == granted || (stamp < granted && context.masters->last_master_state().Owns(stamp))) {
     return absl::OkStatus();
   }
   return absl::PermissionDeniedError(
@@ -67,7 +67,7 @@ uint64_t ChooseReplicaStart(const Context& context, const ns::BlockState& known,
   const absl::StatusOr<Volume*> volume = context.volumes->Of(known.ns);
   // Nothing is built on lost bytes: the copy fails unless they are back.
   if (bytes == 0 || stored.lost || !volume.ok() || stored.volume != (*volume)->number() ||
-      !context.masters->last_source().standing.extents) {
+      !context.masters->last_master_state().cluster_mode.extents) {
     return 0;
   }
   return ChooseExtentStart(stored, bytes);
@@ -149,7 +149,7 @@ class WriteSetup {
   }
 
   bool IsCurrent(const std::optional<Replica>& replica) const {
-    return replica.has_value() && context_.masters->last_source().IsCurrent(
+    return replica.has_value() && context_.masters->last_master_state().IsCurrent(
                                       replica->block.generation_stamp, request_.generation_stamp);
   }
 
@@ -158,8 +158,8 @@ class WriteSetup {
     const bool fresh = request_.stage == WriteStage::kCreate && !replica.has_value() &&
                        !context_.replicas->MayHaveEnded(request_.block, request_.generation_stamp);
     if (!fresh && !IsCurrent(replica)) {
-      JFS_ASSIGN_OR_RETURN(
-          known_, context_.masters->FindBlock(operation_.token.file_id, request_.block, &source_));
+      JFS_ASSIGN_OR_RETURN(known_, context_.masters->FindBlock(operation_.token.file_id,
+                                                               request_.block, &master_state_));
     }
     plan_ = PlanWrite(request_, IsCurrent(replica) ? &replica->block : nullptr,
                       known_ ? &*known_ : nullptr);
@@ -169,9 +169,9 @@ class WriteSetup {
 
   absl::Status ContinueReplica(const Replica& replica) {
     // Its writer has outlived a recovery. With the new stamp, no earlier moment would recognize it.
-    const Source source = context_.masters->last_source();
-    if (source.standing.finalized && !source.Owns(replica.block.generation_stamp)) {
-      JFS_RETURN_IF_ERROR(PreserveReplica(context_, source, &*claim_));
+    const MasterState master_state = context_.masters->last_master_state();
+    if (master_state.cluster_mode.finalized && !master_state.Owns(replica.block.generation_stamp)) {
+      JFS_RETURN_IF_ERROR(PreserveReplica(context_, master_state, &*claim_));
     }
     block_ = replica.block;
     block_.file_id = operation_.token.file_id;
@@ -187,16 +187,16 @@ class WriteSetup {
   absl::Status CreateReplica() {
     if (known_.has_value()) {
       const std::optional<OpenBlock> old = claim_->header();
-      replaces_unmirrored_ = old.has_value() && source_.MirrorLacks(old->generation_stamp);
+      replaces_unmirrored_ = old.has_value() && master_state_.MirrorLacks(old->generation_stamp);
       JFS_RETURN_IF_ERROR(
-          DisposeOfReplica(context_, source_, *known_, /*needs_room=*/true, &*claim_));
+          DisposeOfReplica(context_, master_state_, *known_, /*needs_room=*/true, &*claim_));
     }
     block_ = {.file_id = operation_.token.file_id,
               .id = request_.block,
               .generation_stamp = plan_.generation_stamp,
               .volume = volume_->number()};
     // Earlier builds can read neither a replica nor an object that names another format.
-    if (context_.masters->last_source().standing.finalized &&
+    if (context_.masters->last_master_state().cluster_mode.finalized &&
         operation_.sums.type != SumType::kNone)
       block_.format = operation_.sums;
     const bool copies = plan_.kind == PlanKind::kCopy;
@@ -226,7 +226,7 @@ class WriteSetup {
   const Context& context_;
   const WriteOperation& operation_;
   const WriteRequest& request_;
-  Source source_;  // of `known_`
+  MasterState master_state_;  // of `known_`
   Upstream* const upstream_;
   Volume* volume_ = nullptr;
   std::optional<ns::BlockState> known_;

@@ -177,7 +177,7 @@ struct ChangeMasters {
 struct PositionSeen {
   ns::Position position;
   std::string witness;      // for messages, as in "data server x"
-  uint64_t last_stamp = 0;  // as in blocks::Sighting
+  uint64_t last_stamp = 0;  // as in blocks::ObservedPosition
 };
 
 using Input =

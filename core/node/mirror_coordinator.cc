@@ -70,12 +70,12 @@ mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const Mirror
   return {.cluster = ClusterText(context.cluster),
           .term = context.term.value,
           .lease = config.lease,
-          .secured = config.bucket && config.secured && context.state->standing().finalized};
+          .secured = config.bucket && config.secured && context.state->cluster_mode().finalized};
 }
 
 // An uploader deletes only while it has the fence, which shows that its state is the present one.
 bool MayExpireHistory(const ns::Namespace& state) {
-  return blocks::Authority({state.position(), state.standing()}, blocks::StoreRole::kUnknown,
+  return blocks::Authority({state.position(), state.cluster_mode()}, blocks::StoreRole::kUnknown,
                            /*present=*/true)
       .MayExpireHistory();
 }
@@ -425,12 +425,12 @@ absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls
                                .mirror_on = upload,
                                .outbox_bytes = config_.outbox_bytes,
                                .whole = config_.whole()};
-    if (context.state->standing().finalized) {
+    if (context.state->cluster_mode().finalized) {
       // The cluster's id is random, but its disks can be copied.
       const uint64_t random =
           HashCombine(HashCombine(context.cluster.value, place_), context.now.value);
       claimed.skip = random % ns::kMostSkipped + 1;
-      claimed.title = {place_, uploader_->status().revision};
+      claimed.fencing_token = {place_, uploader_->status().revision};
     }
     calls->AddInternal(claimed);
     if (config_.bucket && claimed.skip != 0)
@@ -468,7 +468,7 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
   }
   const mirror::UploadStatus status = uploader_->status();
   found_ahead_ = status.found_ahead;
-  KeepTitle(context, status, calls);
+  KeepFencingToken(context, status, calls);
   if (config_.reserves_space) KeepReserve(context, status, out);
   if (status.retained.has_value()) floor_ = status.retained->position;
   if (progress.has_value()) Report(*context.state, *progress, context.now, calls);
@@ -492,8 +492,8 @@ Duration MirrorCoordinator::AgreedRetention(const ns::Namespace& state) const {
   return state.setting(config_.bucket ? ns::kRetentionSetting : ns::kHistorySetting) * kMillisecond;
 }
 
-void MirrorCoordinator::KeepTitle(const Context& context, const mirror::UploadStatus& status,
-                                  Calls* calls) {
+void MirrorCoordinator::KeepFencingToken(const Context& context, const mirror::UploadStatus& status,
+                                         Calls* calls) {
   const ns::Namespace& state = *context.state;
   const ns::AuthorityRecord& authority = state.authority();
   const ns::MirrorRecord record = state.mirror().record;
@@ -507,14 +507,14 @@ void MirrorCoordinator::KeepTitle(const Context& context, const mirror::UploadSt
   const bool has_moved =
       status.phase == mirror::UploadPhase::kRunning && record.recording() &&
       (authority.kept.place != place_ || authority.kept.revision > status.revision) &&
-      state.standing().finalized;
+      state.cluster_mode().finalized;
   if (!reports_loss && !has_moved) return;
-  if (context.now >= title_proposed_ + kSecond) {
-    title_proposed_ = context.now;
-    calls->AddInternal(has_moved ? ns::Operation(ns::SetMirrorTitle{{place_, status.revision}})
+  if (context.now >= token_proposed_ + kSecond) {
+    token_proposed_ = context.now;
+    calls->AddInternal(has_moved ? ns::Operation(ns::SetFencingToken{{place_, status.revision}})
                                  : ns::Supersede{authority.epoch, /*mirror_lost=*/true});
   }
-  deadline_ = std::min(deadline_, title_proposed_ + kSecond);
+  deadline_ = std::min(deadline_, token_proposed_ + kSecond);
 }
 
 void MirrorCoordinator::KeepReserve(const Context& context, const mirror::UploadStatus& status,

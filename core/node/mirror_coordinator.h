@@ -49,7 +49,7 @@ struct MirrorConfig {
   uint32_t recount_rows_per_step = 20'000;
 
   MirrorSetting setting() const;
-  // See ns::MirrorTitle.
+  // See ns::FencingToken.
   uint64_t place() const { return DestinationOf(instance, endpoint + site); }
   const mirror::Destination& destination() const;
   bool whole() const { return lease.has_value(); }
@@ -151,7 +151,7 @@ class MirrorCoordinator {
   absl::Status Upload(const Context& context, const mirror::Writer& writer, mirror::OutboxEnd end,
                       Calls* calls, Output* out);
   // Replicates that this leader has taken the mirror at a new place, or has lost it.
-  void KeepTitle(const Context& context, const mirror::UploadStatus& status, Calls* calls);
+  void KeepFencingToken(const Context& context, const mirror::UploadStatus& status, Calls* calls);
   void KeepReserve(const Context& context, const mirror::UploadStatus& status, Output* out);
   Duration AgreedRetention(const ns::Namespace& state) const;
   void Report(const ns::Namespace& state, uint64_t mirrored, Micros now, Calls* calls);
@@ -182,7 +182,7 @@ class MirrorCoordinator {
   bool secured_ = false;  // of the uploader
   mirror::SpaceReserve reserve_;
   std::optional<JobToken> reserve_call_;
-  Micros title_proposed_, reserve_due_;
+  Micros token_proposed_, reserve_due_;
   std::map<JobToken, mirror::CallToken> calls_under_way_;
   std::vector<mirror::CallEnded> ended_;
   mirror::OutboxEnd stepped_to_;  // what the uploader saw last

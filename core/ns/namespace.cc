@@ -543,7 +543,7 @@ uint64_t Namespace::setting(std::string_view name) const { return impl_->state()
 
 uint64_t Namespace::resumed_blocks() const { return impl_->state().resumed_blocks; }
 
-Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
+ClusterMode Namespace::cluster_mode() const { return impl_->state().DescribeClusterMode(); }
 
 Migration Namespace::migration() const {
   return impl_->state().migration.record().InLineage(impl_->state().counters.lineage);

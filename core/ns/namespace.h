@@ -16,7 +16,7 @@
 #include "core/kv/write_batch.h"
 #include "core/ns/api/reply.h"
 #include "core/ns/api/request.h"
-#include "core/ns/recovery/fsck.h"             // part of what callers get
+#include "core/ns/recovery/fsck.h"  // part of what callers get
 #include "core/ns/rows/authority_record.h"
 #include "core/ns/rows/mirror_record.h"    // part of what callers get
 #include "core/ns/rows/recovery_record.h"  // part of what callers get
@@ -150,7 +150,7 @@ class Namespace {
   // The replicated settings, which REQUIRE a namespace, and one of them, or 0 if it is missing.
   const Settings& settings() const;
   uint64_t setting(std::string_view name) const;
-  Standing standing() const;
+  ClusterMode cluster_mode() const;
   // Returns how often a writer has gone on with a stored block, since this object was opened.
   uint64_t resumed_blocks() const;
 

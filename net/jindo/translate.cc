@@ -195,7 +195,7 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
     to->set_writable(volume.writable);
     to->set_role(static_cast<::jfs::jindo::StoreRoleProto>(volume.role));
     to->set_claims(volume.claims);
-    to->set_chartered(volume.chartered.packed);
+    to->set_marker_position(volume.marker_position.packed);
   }
 }
 
@@ -232,7 +232,7 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
                               .writable = volume.writable(),
                               .role = static_cast<blocks::StoreRole>(volume.role()),
                               .claims = volume.claims(),
-                              .chartered = {volume.chartered()}});
+                              .marker_position = {volume.marker_position()}});
   }
   return server;
 }

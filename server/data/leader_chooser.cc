@@ -37,9 +37,9 @@ void LeaderChooser::ConfirmMasters() {
   if (!used.has_value() ||
       (used->announced == list.confirmed() && used->announced == list.learned()))
     return;
-  const blocks::Source source = context_.masters->last_source();
+  const blocks::MasterState master_state = context_.masters->last_master_state();
   const auto is_owned = [&](const blocks::Volume* volume) {
-    return context_.volumes->AuthorityOf(source, volume->number()).role() ==
+    return context_.volumes->AuthorityOf(master_state, volume->number()).role() ==
            blocks::StoreRole::kOwner;
   };
   if (std::ranges::none_of(context_.volumes->all(), is_owned)) return;

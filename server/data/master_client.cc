@@ -65,7 +65,7 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   if (message.ParseFromString(result.response)) {
     response = blocks::DecodeMasterResponse(message.encoded());
   }
-  if (!response.has_value() || !response->standing.has_value()) {
+  if (!response.has_value() || !response->cluster_mode.has_value()) {
     return absl::UnavailableError(
         Concat("a master has answered ", method,
                " in another format. Upgrade whichever is older: the masters, or this data server"));

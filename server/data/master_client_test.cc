@@ -62,7 +62,7 @@ TEST(MasterClientTest, StampsFromACopyOfTheMastersAreDropped) {
         stamps.count = reserve->count;
       last += stamps.count;
       return blocks::MasterResponse{ns::Position::Of(1, 1), stamps,
-                                    ns::Standing{.last_stamp = last}};
+                                    ns::ClusterMode{.last_stamp = last}};
     }
     uint64_t last = 9000;
   } masters;

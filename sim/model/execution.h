@@ -99,7 +99,7 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::MoveVolume& call);
   ns::Value operator()(const ns::HoldObjects& call);
   // These show only in what the leader admits and what data servers are told.
-  ns::Value operator()(const ns::SetMirrorTitle&) { return Unseen(/*mutation=*/false); }
+  ns::Value operator()(const ns::SetFencingToken&) { return Unseen(/*mutation=*/false); }
   ns::Value operator()(const ns::Supersede&) { return Unseen(/*mutation=*/false); }
   ns::Value operator()(const ns::SetSettings&) { return Unseen(/*mutation=*/true); }
   ns::Value operator()(const ns::Reinstate&) { return Unseen(/*mutation=*/true); }

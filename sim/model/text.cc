@@ -245,7 +245,7 @@ struct OperationText {
     return absl::StrCat("mark-block id=", c.file_id, " block=", c.block, " stamp=", c.stamp,
                         " fault=", static_cast<int>(c.fault));
   }
-  std::string operator()(const ns::SetMirrorTitle&) const { return "mirror-title"; }
+  std::string operator()(const ns::SetFencingToken&) const { return "mirror-title"; }
   std::string operator()(const ns::Supersede&) const { return "supersede"; }
   std::string operator()(const ns::Reinstate&) const { return "reinstate"; }
   std::string operator()(const ns::SetSettings&) const { return "settings"; }

@@ -23,7 +23,7 @@ constexpr char kHeirloom[] = "/heirloom";
 // Garbage collection and the cleanup of replicas run several times.
 constexpr Duration kCleanupTime = 12 * kSecond;
 // The block store learns of a new mirror. A recovery before that yields a guest.
-constexpr Duration kCharterTime = 5 * kSecond;
+constexpr Duration kClusterMarkerTime = 5 * kSecond;
 // A promise is used only if it lasts for the whole procedure.
 constexpr Duration kProcedureTime = 70 * kSecond;
 
@@ -125,7 +125,7 @@ class Operator {
   Rack* rack_ = nullptr;
   std::vector<Deployment*> replaced_;  // their disks are intact
   std::vector<WayBack> ways_back_;
-  Micros charter_posted_ = {};
+  Micros marker_posted_ = {};
   bool clock_stepped_ = false;
   std::string history_, last_procedure_;
 };
@@ -287,7 +287,7 @@ bool Operator::Slips(const char* mistake) {
 }
 
 void Operator::LoseMasters() {
-  if (world_->now() < charter_posted_) Sleep(charter_posted_ - world_->now());
+  if (world_->now() < marker_posted_) Sleep(marker_posted_ - world_->now());
   production_->CutPower();
   users_.ConnectTo(rack_->site());
   replaced_.push_back(production_);
@@ -306,7 +306,7 @@ void Operator::ClaimAndBackfill() {
   // The backfill replaces the mirror, and with it the retained moments.
   std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
   book_.Backfill(production_, mirror_);
-  charter_posted_ = world_->now() + kCharterTime;
+  marker_posted_ = world_->now() + kClusterMarkerTime;
 }
 
 Deployment* Operator::LoadMoment(const WayBack& moment, bool clone) {
@@ -534,7 +534,7 @@ void Operator::MoveMirror() {
   std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
   Restart();
   book_.Backfill(production_, mirror_);
-  Sleep(kCharterTime);
+  Sleep(kClusterMarkerTime);
   if (dice_.Percent(50)) return;
   history_ += " and recover the former one";
   Deployment* const standby = book_.Load(former, {});

@@ -185,7 +185,7 @@ kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
     return answer.ok() &&
            std::ranges::any_of(answer->manager->servers().live(), [&](const auto& server) {
-             return server.volumes.front().chartered >= held;
+             return server.volumes.front().marker_position >= held;
            });
   });
   return rows;

@@ -34,7 +34,7 @@ bool ByLeader(const ns::Operation& operation) {
   if (backfill != nullptr) return backfill->only_if_stale;
   if (const auto* const report = std::get_if<ns::Supersede>(&operation)) return report->mirror_lost;
   return std::holds_alternative<ns::CreateNamespace>(operation) ||
-         std::holds_alternative<ns::SetMirrorTitle>(operation) ||
+         std::holds_alternative<ns::SetFencingToken>(operation) ||
          std::holds_alternative<ns::SetSettings>(operation) ||
          std::holds_alternative<ns::Advance>(operation) ||
          std::holds_alternative<ns::FinishDeletes>(operation) ||

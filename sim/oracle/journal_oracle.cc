@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "core/ns/recovery/replica.h"
+#include "core/ns/recovery/journal_replayer.h"
 #include "core/ns/rows/index_rows.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/mirror_record.h"
@@ -75,9 +75,9 @@ void JournalOracle::Begin(NodeId node, const node::NodeStatus& status,
   Leadership& leadership = leaderships_[status.incarnation.value];
   leadership.node = node;
   leadership.seen = status.state_durable.index;
-  absl::StatusOr<ns::Replica> replica = ns::Replica::Open(disk);
+  absl::StatusOr<ns::JournalReplayer> replayer = ns::JournalReplayer::Open(disk);
   // A master that recovers has no state yet.
-  const uint64_t sequence = replica.ok() ? replica->last() : 0;
+  const uint64_t sequence = replayer.ok() ? replayer->last() : 0;
   uint64_t place = history_->last();
   while (place > 0 && (sequence == 0 || history_->at(place).sequence > sequence)) --place;
   leadership.places[leadership.seen] = place;

@@ -33,13 +33,14 @@ absl::StatusOr<ns::Object> StoreFromReplica(const Context& context, const ns::Ca
 }
 
 absl::StatusOr<std::optional<ns::Object>> StoreFromObjects(const Context& context,
-                                                           const Source& source,
+                                                           const MasterState& master_state,
                                                            const ns::Capture& capture) {
   ns::BlockState state{.file_id = capture.file_id, .ns = capture.ns, .block = capture.block};
   state.block.bytes = capture.stored_bytes;
   uint64_t last_stamp = capture.last_stamp == 0 ? UINT64_MAX : capture.last_stamp;
   // An earlier cluster may have lost these bytes, and appended others under a later stamp.
-  if (!source.Owns(capture.block.generation_stamp)) last_stamp = capture.block.generation_stamp;
+  if (!master_state.Owns(capture.block.generation_stamp))
+    last_stamp = capture.block.generation_stamp;
   return SalvageBlock(context, state, std::nullopt, last_stamp);
 }
 
@@ -50,7 +51,7 @@ std::optional<CaptureUploader::Job> CaptureUploader::Plan(const ns::Capture& cap
   const Micros now = context_.env->Now();
   const Duration poll = context_.options.poll_interval;
   // After a recovery, the replicas are probably gone.
-  const bool own = context_.masters->last_source().Owns(capture.block.generation_stamp);
+  const bool own = context_.masters->last_master_state().Owns(capture.block.generation_stamp);
   const std::vector<std::string> writers = ns::ServersIn(capture.writers);
   const auto place = static_cast<Duration>(std::ranges::find(writers, server_) - writers.begin());
   const auto known = waiting_.find({capture.block.id, capture.snapshot});
@@ -68,22 +69,23 @@ std::optional<CaptureUploader::Job> CaptureUploader::Plan(const ns::Capture& cap
 absl::Status CaptureUploader::Store(const Job& job) const {
   const std::optional<Replica> replica = context_.replicas->Look(job.block).value_or(std::nullopt);
   if (!replica.has_value() && !job.searches) return absl::OkStatus();
-  Source source;
+  MasterState master_state;
   const absl::StatusOr<ns::Capture> capture =
-      context_.masters->FindCapture(job.block, job.snapshot, &source);
+      context_.masters->FindCapture(job.block, job.snapshot, &master_state);
   if (absl::IsNotFound(capture.status())) return absl::OkStatus();
-  if (!capture.ok() || capture->stored() || !source.acts()) return capture.status();
+  if (!capture.ok() || capture->stored() || !master_state.acts()) return capture.status();
 
   std::optional<ns::Object> object;
-  if (replica.has_value() && source.HasCapture(replica->block, *capture)) {
+  if (replica.has_value() && master_state.HasCapture(replica->block, *capture)) {
     JFS_ASSIGN_OR_RETURN(object, StoreFromReplica(context_, *capture, *replica));
   } else if (job.searches) {
-    JFS_ASSIGN_OR_RETURN(object, StoreFromObjects(context_, source, *capture));
+    JFS_ASSIGN_OR_RETURN(object, StoreFromObjects(context_, master_state, *capture));
   }
   if (!object.has_value() || !object->exists()) return absl::OkStatus();
   return context_.masters
       ->AskOf<std::monostate>(
-          source.cluster(), ns::StoreCapture{job.block, job.snapshot, capture->last_stamp, *object})
+          master_state.cluster(),
+          ns::StoreCapture{job.block, job.snapshot, capture->last_stamp, *object})
       .status();
 }
 
@@ -105,8 +107,9 @@ absl::Status CaptureUploader::StoreAll(const std::vector<Job>& jobs) const {
 }
 
 absl::Status CaptureUploader::Step(bool maintains) {
-  const Source source = context_.masters->last_source();
-  if (!source.standing.captures || !source.acts() || !context_.volumes->ready().ok() ||
+  const MasterState master_state = context_.masters->last_master_state();
+  if (!master_state.cluster_mode.captures || !master_state.acts() ||
+      !context_.volumes->ready().ok() ||
       context_.options.bugs.Has(PlantedBug::kD60CaptureNotStored)) {
     waiting_.clear();
     return absl::OkStatus();

@@ -188,10 +188,10 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
   if (goal == Goal::kDrain && IsWithin(kPollsToFinish))
     return absl::UnavailableError("it is being written");
   if (goal != Goal::kLeave) {
-    Source source;
+    MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context_.masters->FindBlock(block.file_id, block.id, &source));
-    if (source.standing.mode != ns::Standing::Mode::kLive)
+                         context_.masters->FindBlock(block.file_id, block.id, &master_state));
+    if (master_state.cluster_mode.kind != ns::ClusterMode::Kind::kLive)
       return absl::FailedPreconditionError(
           "its writer cannot move while the masters are read-only");
     if (block.file_id == 0 || (known.open && known.writers.empty()))
@@ -217,17 +217,19 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   if (const absl::Status ready = context_.volumes->ready(); !ready.ok())
     return absl::FailedPreconditionError(ready.message());
   const ns::Position seen = context_.volumes->seen().position;
-  Source source;
+  MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                       context_.masters->FindBlock(listed.file_id, listed.id, &source));
-  if (source.position < seen) return absl::FailedPreconditionError("the masters have gone back");
+                       context_.masters->FindBlock(listed.file_id, listed.id, &master_state));
+  if (master_state.position < seen)
+    return absl::FailedPreconditionError("the masters have gone back");
   const uint64_t stamp = listed.generation_stamp;
-  const bool needed =
-      known.open && !known.writers.empty() && source.IsCurrent(stamp, known.block.generation_stamp);
+  const bool needed = known.open && !known.writers.empty() &&
+                      master_state.IsCurrent(stamp, known.block.generation_stamp);
   if (needed && ns::ServersIn(known.writers).size() > 1 && AwaitsWriter(listed.id))
     return absl::UnavailableError("its writer is moving to another server");
-  if (goal == Goal::kDrain && known.open && source.IsCurrent(stamp, known.block.generation_stamp) &&
-      !needed && IsWithin(kPollsToReturn)) {
+  if (goal == Goal::kDrain && known.open &&
+      master_state.IsCurrent(stamp, known.block.generation_stamp) && !needed &&
+      IsWithin(kPollsToReturn)) {
     const MonitorLock lock(*monitor_);
     if (!evicted_.contains(listed.id)) return absl::UnavailableError("its writer may come back");
   }
@@ -235,18 +237,19 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   if (!claim.has_value()) return absl::UnavailableError("it is in use");
 
   if (!known.open)
-    JFS_RETURN_IF_ERROR(DisposeOfReplica(context_, source, known, /*needs_room=*/false, &*claim));
+    JFS_RETURN_IF_ERROR(
+        DisposeOfReplica(context_, master_state, known, /*needs_room=*/false, &*claim));
   if (!claim->header().has_value()) return absl::OkStatus();
   if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
       stamp >= known.block.generation_stamp)
     return absl::UnavailableError("its bytes are being stored for a snapshot");
-  if (!needed && source.Owns(stamp) && stamp > known.forced_stamp) {
-    return source.MirrorLacks(stamp)
+  if (!needed && master_state.Owns(stamp) && stamp > known.forced_stamp) {
+    return master_state.MirrorLacks(stamp)
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
                : absl::OkStatus();
   }
   absl::Status result =
-      needed ? StoreOpenBlock(source, known, &*claim)
+      needed ? StoreOpenBlock(master_state, known, &*claim)
              : absl::FailedPreconditionError(
                    "it may have bytes that its file lacks, or another cluster may need it");
   if (!needed || goal != Goal::kLeave || !absl::IsFailedPrecondition(result)) return result;
@@ -260,25 +263,25 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   return result;
 }
 
-absl::Status Drainer::StoreOpenBlock(const Source& source, const ns::BlockState& known,
+absl::Status Drainer::StoreOpenBlock(const MasterState& master_state, const ns::BlockState& known,
                                      ReplicaMap::Claim* claim) {
   JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim->Look());
   const OpenBlock& block = replica->block;
   if (block.bytes < known.stored_bytes() && !block.corrupt) return absl::OkStatus();
   if (known.recovering) return Obstacle(IsWithin(kPollsToSettle), "its block is being recovered");
   // Other servers may have acknowledged bytes that this one has lost.
-  if (replica->restarted || block.corrupt || !source.Owns(block.generation_stamp)) {
+  if (replica->restarted || block.corrupt || !master_state.Owns(block.generation_stamp)) {
     return absl::FailedPreconditionError(
         "its writer is gone: run hdfs debug recoverLease, or wait for the lease to expire");
   }
   // Earlier builds do not let the writer of a stored block go on.
-  if (!source.standing.finalized)
+  if (!master_state.cluster_mode.finalized)
     return absl::FailedPreconditionError(
         "an open block is stored only once the upgrade is finalized");
   JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context_, claim));
   const ns::StoreBlock call{block.file_id, block.id, block.generation_stamp, object};
   const absl::Status told =
-      context_.masters->AskOf<std::monostate>(source.cluster(), call).status();
+      context_.masters->AskOf<std::monostate>(master_state.cluster(), call).status();
   if (told.ok()) context_.env->Count(Event::kOpenBlockStored, 1);
   // The next pass sees the outcome. After a refusal, the writer has moved or lost its lease.
   return absl::UnavailableError(told.ok() ? "it is being stored" : told.message());

@@ -60,7 +60,7 @@ class Drainer {
   absl::Status EvacuateAll(Goal goal);
   absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica);
   absl::Status Evacuate(Goal goal, const OpenBlock& listed);
-  absl::Status StoreOpenBlock(const Source& source, const ns::BlockState& known,
+  absl::Status StoreOpenBlock(const MasterState& master_state, const ns::BlockState& known,
                               ReplicaMap::Claim* claim);
 
   // Returns whether so many poll intervals have not passed since the goal was set.

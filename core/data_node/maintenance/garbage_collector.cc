@@ -34,25 +34,26 @@ std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
   return results;
 }
 
-GarbageCollector::Conditions GarbageCollector::Observe(const Source& source,
+GarbageCollector::Conditions GarbageCollector::Observe(const MasterState& master_state,
                                                        const std::vector<uint32_t>& volumes,
                                                        uint64_t holds) const {
-  Conditions now{.self = source.cluster(), .holds = holds};
+  Conditions now{.self = master_state.cluster(), .holds = holds};
   for (const uint32_t number : volumes) {
     const absl::StatusOr<Volume*> volume = context_.volumes->Numbered(number);
-    if (volume.ok()) now.roles[number] = context_.volumes->AuthorityOf(source, number).role();
+    if (volume.ok()) now.roles[number] = context_.volumes->AuthorityOf(master_state, number).role();
   }
   return now;
 }
 
 // Gives up a volume in *roles if its store is away, so that it delays no other.
-absl::Status GarbageCollector::DeletePage(const Source& source, const ns::DeadObjects& page,
+absl::Status GarbageCollector::DeletePage(const MasterState& master_state,
+                                          const ns::DeadObjects& page,
                                           std::map<uint32_t, StoreRole>* roles) {
   const PlantedBugs bugs = context_.options.bugs;
   absl::Status problem;
   ns::ForgetObjects forget;
   for (auto& [number, role] : *roles) {
-    const Authority authority(source, role, /*present=*/true, bugs);
+    const Authority authority(master_state, role, /*present=*/true, bugs);
     std::vector<ns::DeadObjectId> rows;
     std::vector<ObjectId> objects;
     for (const ns::DeadObjects::One& one : page.objects) {
@@ -86,14 +87,14 @@ absl::Status GarbageCollector::Collect(const std::vector<uint32_t>& volumes) {
   std::map<uint32_t, StoreRole> roles = conditions_.roles;
   ns::DeadObjects page{.more = true};
   while (page.more && !context_.tasks->stopped()) {
-    Source source;
+    MasterState master_state;
     JFS_ASSIGN_OR_RETURN(
-        page,
-        context_.masters->Ask<ns::DeadObjects>(
-            ns::ListDeadObjects{.limit = context_.options.page_rows, .after = cursor_}, &source));
+        page, context_.masters->Ask<ns::DeadObjects>(
+                  ns::ListDeadObjects{.limit = context_.options.page_rows, .after = cursor_},
+                  &master_state));
     // The owner is looked up after the list, and right before the deletion.
     if (!page.objects.empty()) JFS_RETURN_IF_ERROR(context_.volumes->Refresh(volumes));
-    const Conditions now = Observe(source, volumes, page.holds);
+    const Conditions now = Observe(master_state, volumes, page.holds);
     if (std::exchange(conditions_, now) != now) {
       roles = now.roles;
       holding_ = false;
@@ -101,7 +102,7 @@ absl::Status GarbageCollector::Collect(const std::vector<uint32_t>& volumes) {
       cursor_ = {};
       continue;
     }
-    problem.Update(DeletePage(source, page, &roles));
+    problem.Update(DeletePage(master_state, page, &roles));
     holding_ = holding_ || page.held > 0;
     cursor_ = page.last;
     retries_ = retries_ || !problem.ok();

@@ -35,9 +35,9 @@ class GarbageCollector {
     friend bool operator==(const Conditions&, const Conditions&) = default;
   };
 
-  Conditions Observe(const Source& source, const std::vector<uint32_t>& volumes,
+  Conditions Observe(const MasterState& master_state, const std::vector<uint32_t>& volumes,
                      uint64_t holds) const;
-  absl::Status DeletePage(const Source& source, const ns::DeadObjects& page,
+  absl::Status DeletePage(const MasterState& master_state, const ns::DeadObjects& page,
                           std::map<uint32_t, StoreRole>* roles);
 
   const Context& context_;

@@ -66,12 +66,12 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
       search.OnListed();
     } else if (const auto* ask = std::get_if<AskForUsed>(&search.Next())) {
       const uint32_t rows = std::min(kSearchRows, context_.options.page_rows);
-      Source source;
+      MasterState master_state;
       JFS_ASSIGN_OR_RETURN(const ns::UsedObjects used,
                            context_.masters->AskOf<ns::UsedObjects>(
-                               options.authority.source().cluster(),
-                               ns::ListUsedObjects{ask->query.from, rows}, &source));
-      search.OnUsed(used, source.position);
+                               options.authority.master_state().cluster(),
+                               ns::ListUsedObjects{ask->query.from, rows}, &master_state));
+      search.OnUsed(used, master_state.position);
       context_.tasks->Sleep(kBetweenPages);
     } else {
       const std::string& error = std::get<EndSearch>(search.Next()).error;
@@ -84,17 +84,17 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
 
 // An earlier cluster's object can have the only bytes of a block that this one has loaded as open.
 // It becomes an orphan when the block ends, but the moments before that still need it.
-void OrphanCleaner::SpareRetained(uint32_t volume, const Source& source,
+void OrphanCleaner::SpareRetained(uint32_t volume, const MasterState& master_state,
                                   const OrphanSearch::Result& result,
                                   std::vector<ObjectId>* useless) {
   std::map<ObjectId, ns::Position>& found = first_found_[volume];
   const std::map<ObjectId, ns::Position> earlier = std::exchange(found, {});
   for (const ObjectId& id : result.orphans) {
     const bool known = earlier.contains(id) && earlier.at(id).lineage() == result.ended.lineage();
-    if (!source.Owns(id.stamp)) found[id] = known ? earlier.at(id) : result.ended;
+    if (!master_state.Owns(id.stamp)) found[id] = known ? earlier.at(id) : result.ended;
   }
   std::erase_if(*useless, [&](const ObjectId& id) {
-    return found.contains(id) && source.oldest_retained < found.at(id);
+    return found.contains(id) && master_state.oldest_retained < found.at(id);
   });
 }
 
@@ -103,7 +103,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
   OrphanSearch::Options search;
   JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
   search.authority =
-      context_.volumes->AuthorityOf(context_.masters->last_source(), volume->number());
+      context_.volumes->AuthorityOf(context_.masters->last_master_state(), volume->number());
   std::optional<OrphanSearch::Result> before =
       saved != nullptr ? DecodeFindings(*saved) : std::nullopt;
   if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))
@@ -124,7 +124,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
                            now.foreign, " more may belong to another cluster, and are kept"));
   std::vector<ObjectId> useless =
       OrphansToDelete(before.value_or(OrphanSearch::Result()), now, options.most_orphans_percent);
-  SpareRetained(volume->number(), search.authority.source(), now, &useless);
+  SpareRetained(volume->number(), search.authority.master_state(), now, &useless);
   if (options.deletes_orphans && useless.empty() && !now.orphans.empty()) {
     context_.env->Log(
         Env::Severity::kInfo,
@@ -135,7 +135,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
   }
   if (!options.deletes_orphans || useless.empty()) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(context_.volumes->Refresh({volume->number()}));
-  if (context_.volumes->AuthorityOf(search.authority.source(), volume->number()).role() !=
+  if (context_.volumes->AuthorityOf(search.authority.master_state(), volume->number()).role() !=
       StoreRole::kOwner) {
     return absl::AbortedError("the volume has got another owner, or the masters have lost changes");
   }

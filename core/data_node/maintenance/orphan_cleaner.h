@@ -38,8 +38,8 @@ class OrphanCleaner {
                                               const OrphanSearch::Options& options);
 
   // Takes those out of *useless that a retained moment may need.
-  void SpareRetained(uint32_t volume, const Source& source, const OrphanSearch::Result& result,
-                     std::vector<ObjectId>* useless);
+  void SpareRetained(uint32_t volume, const MasterState& master_state,
+                     const OrphanSearch::Result& result, std::vector<ObjectId>* useless);
 
   const Context& context_;
   const std::unique_ptr<Monitor> monitor_;         // guards the next one

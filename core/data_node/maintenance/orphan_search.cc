@@ -56,7 +56,7 @@ void OrphanSearch::AskFromTheBeginning() {
 void OrphanSearch::OnUsed(const ns::UsedObjects& used, ns::Position position) {
   CHECK(std::holds_alternative<AskForUsed>(step_));
   if (first_.packed == 0) first_ = position;
-  if (position.lineage() != options_.authority.source().position.lineage()) {
+  if (position.lineage() != options_.authority.master_state().position.lineage()) {
     return OnFailed("the cluster was restored or recovered meanwhile");
   }
   // What was marked stays marked: it was used at some time, and the masters look after its end.

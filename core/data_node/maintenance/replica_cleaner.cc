@@ -15,25 +15,25 @@ absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Cla
   return ReplicaUploader(context, claim, volume).Finish(block);
 }
 
-absl::Status PreserveReplica(const Context& context, const Source& source,
+absl::Status PreserveReplica(const Context& context, const MasterState& master_state,
                              ReplicaMap::Claim* claim) {
   const OpenBlock block = *claim->header();
   JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context, claim));
   // A guest does not know for how long the owner needs it.
-  if (!context.volumes->AuthorityOf(source, block.volume)
+  if (!context.volumes->AuthorityOf(master_state, block.volume)
            .MayRemoveReplica(block.generation_stamp)) {
     return absl::OkStatus();
   }
   return context.masters->Tell(ns::DiscardObject{block.id, object});
 }
 
-absl::Status DisposeOfReplica(const Context& context, const Source& source,
+absl::Status DisposeOfReplica(const Context& context, const MasterState& master_state,
                               const ns::BlockState& known, bool needs_room,
                               ReplicaMap::Claim* claim) {
   using Action = Disposal::Action;
   std::optional<OpenBlock> block = claim->header();
   if (!block.has_value()) return absl::OkStatus();
-  const Authority authority = context.volumes->AuthorityOf(source, block->volume);
+  const Authority authority = context.volumes->AuthorityOf(master_state, block->volume);
   // Its length takes a while to find, and seldom matters for this.
   if (authority.Dispose(*block, known, needs_room).action == Action::kKeep) return absl::OkStatus();
   const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
@@ -46,7 +46,7 @@ absl::Status DisposeOfReplica(const Context& context, const Source& source,
   // Preserving cuts a corrupt replica, all of which an operator may need.
   const bool quarantines = disposal.action == Action::kQuarantine;
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
-    JFS_RETURN_IF_ERROR(PreserveReplica(context, source, claim));
+    JFS_RETURN_IF_ERROR(PreserveReplica(context, master_state, claim));
     // The object has added its footer to the file, and may share it.
     if (quarantines) JFS_RETURN_IF_ERROR(claim->Continue(*block));
   }
@@ -65,14 +65,14 @@ absl::Status CleanReplicas(const Context& context) {
   for (const OpenBlock& block : idle) {
     if (context.tasks->stopped()) break;
     const ns::Position seen = context.volumes->seen().position;
-    Source source;
+    MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context.masters->FindBlock(block.file_id, block.id, &source));
+                         context.masters->FindBlock(block.file_id, block.id, &master_state));
     // The masters have gone back, and the volumes have not noticed it yet.
-    if (source.position < seen) break;
+    if (master_state.position < seen) break;
     std::optional<ReplicaMap::Claim> claim = context.replicas->TakeIdle(block);
     if (claim.has_value())
-      problem.Update(DisposeOfReplica(context, source, known, /*needs_room=*/false, &*claim));
+      problem.Update(DisposeOfReplica(context, master_state, known, /*needs_room=*/false, &*claim));
   }
   return problem;
 }

@@ -9,9 +9,9 @@
 // decides, and never a timeout: see Authority.
 namespace jfs::blocks {
 
-// Keeps, removes or quarantines the replica of a claim, if it has one. `source` has given `known`
-// after the replica got its stamp. See Authority::Dispose.
-absl::Status DisposeOfReplica(const Context& context, const Source& source,
+// Keeps, removes or quarantines the replica of a claim, if it has one. `master_state` has given
+// `known` after the replica got its stamp. See Authority::Dispose.
+absl::Status DisposeOfReplica(const Context& context, const MasterState& master_state,
                               const ns::BlockState& known, bool needs_room,
                               ReplicaMap::Claim* claim);
 
@@ -20,7 +20,7 @@ absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Cla
 
 // Stores a replica as an object that no file has, where a block recovery after a return to an
 // earlier state finds it (block_salvage.h). REQUIRES: the claim has looked at the replica.
-absl::Status PreserveReplica(const Context& context, const Source& source,
+absl::Status PreserveReplica(const Context& context, const MasterState& master_state,
                              ReplicaMap::Claim* claim);
 
 // Disposes of all replicas that nobody has used for DataNodeOptions::cleanup_interval.

@@ -132,7 +132,7 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
   const std::optional<OpenBlock> header = claim->header();
   const bool takes_stale = context_.options.bugs.Has(PlantedBug::kD07RecoveryTakesOldCopy);
   if (!header.has_value() ||
-      (!context_.masters->last_source().IsCurrent(header->generation_stamp, stamp) &&
+      (!context_.masters->last_master_state().IsCurrent(header->generation_stamp, stamp) &&
        !takes_stale)) {
     const bool ended = context_.replicas->FindFinalLength(state.block.id, stamp).has_value();
     const bool knows = context_.replicas->KnowsHistory(stamp) && !ended;
@@ -155,19 +155,19 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
 
 absl::StatusOr<std::optional<ns::Object>> ReplicaRecovery::FindInStore(
     const RecoveryTask& task, const std::optional<Replica>& replica) {
-  const bool own = context_.masters->last_source().Owns(task.state.block.generation_stamp);
+  const bool own = context_.masters->last_master_state().Owns(task.state.block.generation_stamp);
   if (task.state.writers.empty() || (own && !task.forced)) return std::nullopt;
   return SalvageBlock(context_, task.state, replica);
 }
 
 absl::Status ReplicaRecovery::End(const RecoveryTask& task, const ns::Object& object,
-                                  Source* source) {
+                                  MasterState* master_state) {
   const ns::EndBlockRecovery end{.file_id = task.state.file_id,
                                  .block = task.state.block.id,
                                  .object = object,
                                  .generation_stamp = task.state.block.generation_stamp,
                                  .forced = task.forced};
-  return context_.masters->Ask<std::monostate>(end, source).status();
+  return context_.masters->Ask<std::monostate>(end, master_state).status();
 }
 
 absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim* claim) {
@@ -184,10 +184,10 @@ absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim*
   JFS_RETURN_IF_ERROR(claim->Continue(block));
   JFS_ASSIGN_OR_RETURN(const ns::Object object,
                        ReplicaUploader(context_, claim, volume).Finish(block));
-  Source source;
-  JFS_RETURN_IF_ERROR(End(task, object, &source));
-  if (!source.MirrorLacks(block.generation_stamp) &&
-      context_.volumes->AuthorityOf(source, block.volume)
+  MasterState master_state;
+  JFS_RETURN_IF_ERROR(End(task, object, &master_state));
+  if (!master_state.MirrorLacks(block.generation_stamp) &&
+      context_.volumes->AuthorityOf(master_state, block.volume)
           .MayRemoveReplica(block.generation_stamp)) {
     claim->Remove(block.bytes);
   }

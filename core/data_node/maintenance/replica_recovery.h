@@ -47,7 +47,8 @@ class ReplicaRecovery {
   // As SalvageBlock, but it skips the search if the replicas tell the whole story.
   absl::StatusOr<std::optional<ns::Object>> FindInStore(const RecoveryTask& task,
                                                         const std::optional<Replica>& replica);
-  absl::Status End(const RecoveryTask& task, const ns::Object& object, Source* source = nullptr);
+  absl::Status End(const RecoveryTask& task, const ns::Object& object,
+                   MasterState* master_state = nullptr);
   absl::Status Store(const RecoveryTask& task, ReplicaMap::Claim* claim);
 
   const Context& context_;

@@ -21,8 +21,8 @@ absl::Status IgnorePiece(uint64_t, std::string_view) { return absl::OkStatus(); 
 absl::StatusOr<std::optional<Replica>> FindCurrent(const Context& context, ns::BlockId block,
                                                    uint64_t generation_stamp) {
   JFS_ASSIGN_OR_RETURN(std::optional<Replica> replica, context.replicas->Look(block));
-  if (replica.has_value() &&
-      !context.masters->last_source().IsCurrent(replica->block.generation_stamp, generation_stamp))
+  if (replica.has_value() && !context.masters->last_master_state().IsCurrent(
+                                 replica->block.generation_stamp, generation_stamp))
     replica.reset();
   return replica;
 }
@@ -31,7 +31,7 @@ absl::StatusOr<std::optional<Replica>> FindCurrent(const Context& context, ns::B
 // recovery can tell whether those bytes belong to the block.
 absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_t replica_stamp,
                               uint64_t block_stamp) {
-  if (replica_stamp == block_stamp || context.masters->last_source().Owns(replica_stamp))
+  if (replica_stamp == block_stamp || context.masters->last_master_state().Owns(replica_stamp))
     return absl::OkStatus();
   return absl::UnavailableError(Concat(
       "Block ", block,
@@ -41,11 +41,11 @@ absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_
 absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken& token,
                                         ns::BlockId block, uint64_t generation_stamp) {
   std::optional<Replica> replica = context.replicas->Look(block).value_or(std::nullopt);
-  Source source;
+  MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::Capture capture,
-                       context.masters->FindCapture(block, token.snapshot, &source));
+                       context.masters->FindCapture(block, token.snapshot, &master_state));
   if (!FollowsInSameCluster(capture.block.generation_stamp, generation_stamp) ||
-      !(capture.stored() || (replica && source.HasCapture(replica->block, capture)))) {
+      !(capture.stored() || (replica && master_state.HasCapture(replica->block, capture)))) {
     return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,
                                       " are neither stored yet nor on this server"));
   }

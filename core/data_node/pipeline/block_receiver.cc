@@ -29,9 +29,11 @@ AckStatus AckStatusOf(const absl::Status& status) {
 
 // The end of a block removes all its replicas. A rehearsal may know the block of production's
 // writer, but its object would not protect those bytes.
-absl::Status CheckMayEnd(const Context& context, const Source& source, const OpenBlock& block) {
-  if (source.Owns(block.generation_stamp) ||
-      context.volumes->AuthorityOf(source, block.volume).MayRemoveReplica(block.generation_stamp))
+absl::Status CheckMayEnd(const Context& context, const MasterState& master_state,
+                         const OpenBlock& block) {
+  if (master_state.Owns(block.generation_stamp) ||
+      context.volumes->AuthorityOf(master_state, block.volume)
+          .MayRemoveReplica(block.generation_stamp))
     return absl::OkStatus();
   return absl::FailedPreconditionError(
       "this data server works for another cluster than the writer's");
@@ -108,23 +110,23 @@ absl::Status BlockReceiver::LeavePipeline() {
 }
 
 absl::Status BlockReceiver::CheckStillOpen() {
-  const Source source = context_.masters->last_source();
-  if (source.standing.mode == ns::Standing::Mode::kSuperseded) {
+  const MasterState master_state = context_.masters->last_master_state();
+  if (master_state.cluster_mode.kind == ns::ClusterMode::Kind::kSuperseded) {
     return absl::FailedPreconditionError("another cluster has taken over from this one");
   }
-  if (source.standing.mode == ns::Standing::Mode::kPast || source.Owns(block_.generation_stamp) ||
-      confirmed_by_ == source.cluster()) {
+  if (master_state.cluster_mode.kind == ns::ClusterMode::Kind::kPast ||
+      master_state.Owns(block_.generation_stamp) || confirmed_by_ == master_state.cluster()) {
     return absl::OkStatus();
   }
   JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
                        context_.masters->AskOf<ns::BlockState>(
-                           source.cluster(), ns::FindBlock{block_.file_id, block_.id}));
+                           master_state.cluster(), ns::FindBlock{block_.file_id, block_.id}));
   if (!known.open || known.block.generation_stamp != block_.generation_stamp) {
     context_.env->Count(Event::kWriterReplaced, 1);
     return absl::FailedPreconditionError(
         "the cluster was recovered or restored to a state that does not know this writer");
   }
-  confirmed_by_ = source.cluster();
+  confirmed_by_ = master_state.cluster();
   return absl::OkStatus();
 }
 
@@ -160,7 +162,7 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
   if (!sync) return absl::OkStatus();
   absl::Status synced = WriteHeldBack();
   // Earlier builds would not read a journal.
-  const bool journals = context_.masters->last_source().standing.extents;
+  const bool journals = context_.masters->last_master_state().cluster_mode.extents;
   if (synced.ok())
     synced = claim_->files().Sync(&block_, journals ? context_.options.sync_journal_bytes : 0);
   if (!synced.ok()) return Fail(packet.sequence, AckStatus::kError, std::move(synced));
@@ -332,11 +334,12 @@ absl::Status BlockReceiver::AwaitOrStore() {
   const Micros end = context_.env->Now() + delay;
   for (Duration pause = kFirstFanOutPause; delay > 0;
        pause = std::min(2 * pause, kLongestFanOutPause)) {
-    Source source;
+    MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context_.masters->FindBlock(block_.file_id, block_.id, &source));
+                         context_.masters->FindBlock(block_.file_id, block_.id, &master_state));
     const bool ended = known.block.id != 0 && known.writers.empty();
-    if (ended && known.stored_bytes() >= block_.bytes) return CheckMayEnd(context_, source, block_);
+    if (ended && known.stored_bytes() >= block_.bytes)
+      return CheckMayEnd(context_, master_state, block_);
     if (!known.open || known.recovering) {
       return absl::FailedPreconditionError("the writer has lost its lease");
     }
@@ -349,9 +352,9 @@ absl::Status BlockReceiver::AwaitOrStore() {
 absl::Status BlockReceiver::Store() {
   JFS_ASSIGN_OR_RETURN(const ns::Object object, uploader_.Finish(block_));
   const ns::StoreBlock call{block_.file_id, block_.id, block_.generation_stamp, object};
-  Source source;
-  JFS_RETURN_IF_ERROR(context_.masters->Ask<std::monostate>(call, &source).status());
-  return CheckMayEnd(context_, source, block_);
+  MasterState master_state;
+  JFS_RETURN_IF_ERROR(context_.masters->Ask<std::monostate>(call, &master_state).status());
+  return CheckMayEnd(context_, master_state, block_);
 }
 
 absl::Status BlockReceiver::Delegate(absl::Status failure) {
@@ -375,7 +378,7 @@ void BlockReceiver::DropReplicas() {
   claim_->EndInterrupts();
   // Closing must not make synced bytes less durable, so the replica waits for the mirror and the
   // next cleanup. But an outage of the mirror must not fill the disk.
-  if (synced_ && context_.masters->last_source().MirrorLacks(block_.generation_stamp) &&
+  if (synced_ && context_.masters->last_master_state().MirrorLacks(block_.generation_stamp) &&
       claim_->HasSpareRoom()) {
     return;
   }

@@ -80,7 +80,7 @@ class Salvage {
         volume_(volume),
         state_(state),
         replica_(replica),
-        present_(context.masters->last_source().Owns(state.block.generation_stamp)),
+        present_(context.masters->last_master_state().Owns(state.block.generation_stamp)),
         best_{state.block.generation_stamp, 0, state.stored_bytes(), state.block.object},
         stored_(best_) {}
 

@@ -19,19 +19,20 @@ void MasterLink::set_cluster(uint64_t cluster) {
   cluster_ = cluster;
 }
 
-Source MasterLink::last_source() {
+MasterState MasterLink::last_master_state() {
   const MonitorLock lock(*monitor_);
-  return last_source_;
+  return last_master_state_;
 }
 
-absl::StatusOr<MasterResponse> MasterLink::Call(MasterRequest::Call call, Source* source) {
+absl::StatusOr<MasterResponse> MasterLink::Call(MasterRequest::Call call,
+                                                MasterState* master_state) {
   JFS_ASSIGN_OR_RETURN(MasterResponse response, masters_->Call({cluster(), std::move(call)}));
-  if (!response.standing.has_value())
+  if (!response.cluster_mode.has_value())
     return absl::InternalError("a master has sent a legacy response");
   const MonitorLock lock(*monitor_);
-  last_source_ = {response.position, *response.standing, response.mirrored_stamp,
-                  response.oldest_retained};
-  if (source != nullptr) *source = last_source_;
+  last_master_state_ = {response.position, *response.cluster_mode, response.mirrored_stamp,
+                        response.oldest_retained};
+  if (master_state != nullptr) *master_state = last_master_state_;
   return response;
 }
 
@@ -44,9 +45,10 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
   const MonitorLock lock(*reserving_);
   // The stamps of another cluster, such as a copy or the one before a restore, are not for the
   // objects of this one.
-  const Source source = last_source();
-  const bool unknown = source.standing.last_stamp != 0 && source.standing.last_stamp < next_stamp_;
-  if (fresh || unknown || !source.Owns(next_stamp_)) next_stamp_ = stamps_end_;
+  const MasterState master_state = last_master_state();
+  const bool unknown = master_state.cluster_mode.last_stamp != 0 &&
+                       master_state.cluster_mode.last_stamp < next_stamp_;
+  if (fresh || unknown || !master_state.Owns(next_stamp_)) next_stamp_ = stamps_end_;
   if (next_stamp_ == stamps_end_) {
     // Who has waited for an attempt that failed does not wait for another one.
     if (count_attempts(0) != attempts) JFS_RETURN_IF_ERROR(last_attempt_);
@@ -64,14 +66,14 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
 absl::StatusOr<ns::BlockState> MasterLink::FindExtent(ns::InodeId file, ns::BlockId block,
                                                       uint64_t stamp) {
   // Earlier masters do not know the call.
-  if (!last_source().standing.snapshots) return FindBlock(file, block);
+  if (!last_master_state().cluster_mode.snapshots) return FindBlock(file, block);
   return Ask<ns::BlockState>(ns::FindExtent{file, block, stamp});
 }
 
 absl::StatusOr<ns::Capture> MasterLink::FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
-                                                    Source* source) {
+                                                    MasterState* master_state) {
   JFS_ASSIGN_OR_RETURN(ns::Captures found,
-                       Ask<ns::Captures>(ns::FindCapture{block, snapshot}, source));
+                       Ask<ns::Captures>(ns::FindCapture{block, snapshot}, master_state));
   if (found.captures.empty()) return absl::NotFoundError("the snapshot was deleted");
   return std::move(found.captures.front());
 }

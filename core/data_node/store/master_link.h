@@ -36,12 +36,12 @@ class MasterLink {
   void set_cluster(uint64_t cluster);
 
   // Returns the state that has answered last. To judge one answer, use its own source.
-  Source last_source();
+  MasterState last_master_state();
 
-  // Makes a call whose response is a `Value`. `source` may be null.
+  // Makes a call whose response is a `Value`. `master_state` may be null.
   template <typename Value>
-  absl::StatusOr<Value> Ask(MasterRequest::Call call, Source* source = nullptr) {
-    absl::StatusOr<MasterResponse> response = Call(std::move(call), source);
+  absl::StatusOr<Value> Ask(MasterRequest::Call call, MasterState* master_state = nullptr) {
+    absl::StatusOr<MasterResponse> response = Call(std::move(call), master_state);
     if (!response.ok()) return response.status();
     if (auto* value = std::get_if<Value>(&response->value)) return std::move(*value);
     return absl::InternalError("a master has sent the response of another call");
@@ -49,12 +49,12 @@ class MasterLink {
   // Like Ask, but Aborted unless the present state of `cluster` has answered.
   template <typename Value>
   absl::StatusOr<Value> AskOf(const Owner& cluster, MasterRequest::Call call,
-                              Source* source = nullptr) {
-    Source answered;
+                              MasterState* master_state = nullptr) {
+    MasterState answered;
     absl::StatusOr<Value> value = Ask<Value>(std::move(call), &answered);
-    if (source != nullptr) *source = answered;
+    if (master_state != nullptr) *master_state = answered;
     const bool other =
-        answered.cluster() != cluster || answered.standing.mode == ns::Standing::Mode::kPast;
+        answered.cluster() != cluster || answered.cluster_mode.kind == ns::ClusterMode::Kind::kPast;
     if (value.ok() && other) return absl::AbortedError("other masters have answered");
     return value;
   }
@@ -62,26 +62,26 @@ class MasterLink {
     return Ask<std::monostate>(std::move(call)).status();
   }
   absl::StatusOr<ns::BlockState> FindBlock(ns::InodeId file, ns::BlockId block,
-                                           Source* source = nullptr) {
-    return Ask<ns::BlockState>(ns::FindBlock{file, block}, source);
+                                           MasterState* master_state = nullptr) {
+    return Ask<ns::BlockState>(ns::FindBlock{file, block}, master_state);
   }
 
   // See ns::FindExtent.
   absl::StatusOr<ns::BlockState> FindExtent(ns::InodeId file, ns::BlockId block, uint64_t stamp);
   // NotFound if its snapshot was deleted.
   absl::StatusOr<ns::Capture> FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
-                                          Source* source);
+                                          MasterState* master_state);
 
   // Returns a number for a new object. No other object ever gets the same one. With `fresh`, it is
   // above all stamps that were handed out before this call.
   absl::StatusOr<uint64_t> TakeStamp(bool fresh = false);
 
  private:
-  absl::StatusOr<MasterResponse> Call(MasterRequest::Call call, Source* source);
+  absl::StatusOr<MasterResponse> Call(MasterRequest::Call call, MasterState* master_state);
 
   Masters* const masters_;
   const std::unique_ptr<Monitor> monitor_;  // guards the next three
-  Source last_source_;
+  MasterState last_master_state_;
   uint64_t cluster_ = 0;
   uint64_t attempts_ = 0;                     // to reserve stamps, that have ended
   const std::unique_ptr<Monitor> reserving_;  // guards all below, also during a call

@@ -20,7 +20,7 @@ std::string NameInVolume(const std::string& volume_id, const std::string& name) 
   return Concat(absl::BytesToHexString(volume_id), "/", name);
 }
 
-std::string SightingPrefix(const std::string& volume_id, const Owner& cluster) {
+std::string ObservedPositionPrefix(const std::string& volume_id, const Owner& cluster) {
   return NameInVolume(volume_id, Concat("position/", cluster.branch, "x", cluster.lineage, "x"));
 }
 
@@ -38,12 +38,12 @@ Volume::Volume(Env* env, MasterLink* masters, const ns::VolumeInfo& info, StoreC
       config_(std::move(config)),
       next_probe_(env->Now() + kWriteProbeInterval),
       owners_({{.branch = info.origin}}),
-      board_(config_.store.get(), NameInVolume(id_, "charter/")),
+      cluster_markers_(config_.store.get(), NameInVolume(id_, "charter/")),
       monitor_(env->NewMonitor()) {}
 
 VolumeStatus Volume::status() const {
   const MonitorLock lock(*monitor_);
-  return {number_, read_error_.ok(), write_error_.ok(), role_, claims_, chartered_};
+  return {number_, read_error_.ok(), write_error_.ok(), role_, claims_, marker_position_};
 }
 
 std::string Volume::problem() const {
@@ -110,10 +110,10 @@ void Volume::ProbeWrites() {
   if (status().writable) (void)store().Delete({&name, 1});
 }
 
-absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
-                              const std::vector<PostedCharter>& charters) {
-  const Owner self = source.cluster();
-  const uint64_t seconds = PromisedSeconds(self, list.fenced, charters);
+absl::Status Volume::TakeOver(const MasterState& master_state, const ns::VolumeList& list,
+                              const std::vector<StoredClusterMarker>& cluster_markers) {
+  const Owner self = master_state.cluster();
+  const uint64_t seconds = PromisedSeconds(self, list.fenced, cluster_markers);
   const std::pair attempt(self, owners_.size());
   if (seconds > 0 && promised_ != attempt) {
     const ns::HoldObjects hold{.id = ns::kInheritedHold, .millis = seconds * 1000};
@@ -123,11 +123,12 @@ absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
   // The charter comes first, so that no promise is lost if this cluster is lost in between.
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList now,
                        masters_->AskOf<ns::VolumeList>(self, ns::ListVolumes{}));
-  JFS_RETURN_IF_ERROR(board_.Post({self, now.charter_version, now.charter}, owners_.size()));
+  JFS_RETURN_IF_ERROR(
+      cluster_markers_.Post({self, now.marker_version, now.cluster_marker}, owners_.size()));
   JFS_RETURN_IF_ERROR(AddOwner(self));
-  std::vector<PostedCharter> absorbed = charters;
-  std::erase_if(absorbed, [&](const PostedCharter& one) { return one.author == self; });
-  board_.Remove(absorbed);
+  std::vector<StoredClusterMarker> absorbed = cluster_markers;
+  std::erase_if(absorbed, [&](const StoredClusterMarker& one) { return one.author == self; });
+  cluster_markers_.Remove(absorbed);
   env_->Log(Env::Severity::kInfo,
             Concat("this cluster has claimed ", config_.uri,
                    seconds > 0 ? Concat(", and keeps its present objects for ", seconds,
@@ -136,14 +137,16 @@ absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
   return absl::OkStatus();
 }
 
-StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list, bool in_doubt) {
-  if (source.standing.mode == ns::Standing::Mode::kPast) return StoreRole::kGuest;
-  const StoreRole role = RoleOf(source.cluster(), owners_);
-  if (role != StoreRole::kGuest || list.fenced.place == 0 || !source.acts() || in_doubt)
+StoreRole Volume::FindRole(const MasterState& master_state, const ns::VolumeList& list,
+                           bool in_doubt) {
+  if (master_state.cluster_mode.kind == ns::ClusterMode::Kind::kPast) return StoreRole::kGuest;
+  const StoreRole role = RoleOf(master_state.cluster(), owners_);
+  if (role != StoreRole::kGuest || list.fenced.place == 0 || !master_state.acts() || in_doubt)
     return role;
-  const absl::StatusOr<std::vector<PostedCharter>> charters = board_.Read();
-  if (!charters.ok() || !Inherits(list.fenced, owners_.back(), *charters)) return role;
-  const absl::Status taken = TakeOver(source, list, *charters);
+  const absl::StatusOr<std::vector<StoredClusterMarker>> cluster_markers = cluster_markers_.Read();
+  if (!cluster_markers.ok() || !Inherits(list.fenced, owners_.back(), *cluster_markers))
+    return role;
+  const absl::Status taken = TakeOver(master_state, list, *cluster_markers);
   // The former owner is fenced off without the marker, and only deletions can make room for it.
   return taken.ok() || absl::IsResourceExhausted(taken) ? StoreRole::kOwner : role;
 }
@@ -159,9 +162,10 @@ void Volume::Refresh() {
   read_failed_ = false;
 }
 
-void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_doubt) {
-  const Owner self = source.cluster();
-  const StoreRole role = status().readable ? FindRole(source, list, in_doubt) : StoreRole::kUnknown;
+void Volume::Follow(const MasterState& master_state, const ns::VolumeList& list, bool in_doubt) {
+  const Owner self = master_state.cluster();
+  const StoreRole role =
+      status().readable ? FindRole(master_state, list, in_doubt) : StoreRole::kUnknown;
   StoreRole before = StoreRole::kUnknown;
   {
     const MonitorLock lock(*monitor_);
@@ -174,7 +178,7 @@ void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_do
               Concat("another cluster has claimed ", config_.uri,
                      ", and may delete objects of this one, which becomes read-only"));
   }
-  if (!source.acts()) return;
+  if (!master_state.acts()) return;
   if (role == StoreRole::kSuperseded)
     return masters_->Tell(ns::Supersede{list.epoch}).IgnoreError();
   ProbeWrites();
@@ -184,25 +188,29 @@ void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_do
   if (owners_.back().branch == self.branch && owners_.back() != self && status().writable) {
     (void)AddOwner(self);
   }
-  if (!board_.Post({self, list.charter_version, list.charter}, owners_.size()).ok()) return;
+  if (!cluster_markers_.Post({self, list.marker_version, list.cluster_marker}, owners_.size()).ok())
+    return;
   const MonitorLock lock(*monitor_);
-  chartered_ = source.position;
+  marker_position_ = master_state.position;
 }
 
-absl::Status Volume::Claim(const Source& source, const ns::VolumeList& list, uint32_t markers) {
+absl::Status Volume::Claim(const MasterState& master_state, const ns::VolumeList& list,
+                           uint32_t markers) {
   JFS_RETURN_IF_ERROR(ReadOwners());
   if (owners_.size() != markers + size_t{1}) return absl::OkStatus();
-  JFS_ASSIGN_OR_RETURN(const std::vector<PostedCharter> charters, board_.Read());
-  JFS_RETURN_IF_ERROR(TakeOver(source, list, charters));
+  JFS_ASSIGN_OR_RETURN(const std::vector<StoredClusterMarker> cluster_markers,
+                       cluster_markers_.Read());
+  JFS_RETURN_IF_ERROR(TakeOver(master_state, list, cluster_markers));
   Refresh();
-  Follow(source, list, /*in_doubt=*/false);
+  Follow(master_state, list, /*in_doubt=*/false);
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::vector<Sighting>> Volume::ReadSightings(const Owner& self) const {
+absl::StatusOr<std::vector<ObservedPosition>> Volume::ReadObservedPositions(
+    const Owner& self) const {
   if (!status().readable) return absl::UnavailableError(problem());
-  const std::string prefix = SightingPrefix(id_, self);
-  std::vector<Sighting> found;
+  const std::string prefix = ObservedPositionPrefix(id_, self);
+  std::vector<ObservedPosition> found;
   JFS_RETURN_IF_ERROR(store().List(prefix, [&](const std::string& name, uint64_t) {
     const std::pair<std::string, std::string> numbers =
         absl::StrSplit(name.substr(prefix.size()), 'x');
@@ -214,10 +222,10 @@ absl::StatusOr<std::vector<Sighting>> Volume::ReadSightings(const Owner& self) c
   return found;
 }
 
-void Volume::WriteSighting(const Owner& self, const Sighting& reached,
-                           const std::vector<Sighting>& replaced) {
-  const auto name_of = [&](const Sighting& one) {
-    return Concat(SightingPrefix(id_, self), one.position.sequence(),
+void Volume::WriteObservedPosition(const Owner& self, const ObservedPosition& reached,
+                                   const std::vector<ObservedPosition>& replaced) {
+  const auto name_of = [&](const ObservedPosition& one) {
+    return Concat(ObservedPositionPrefix(id_, self), one.position.sequence(),
                   one.last_stamp == 0 ? "" : Concat("x", one.last_stamp));
   };
   if (!status().writable) return;

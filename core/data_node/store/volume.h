@@ -16,7 +16,7 @@
 #include "core/blocks/object_format.h"
 #include "core/blocks/object_store.h"
 #include "core/blocks/ownership.h"
-#include "core/data_node/store/charter_board.h"
+#include "core/data_node/store/cluster_markers.h"
 #include "core/data_node/store/master_link.h"
 #include "core/ns/api/reply.h"
 
@@ -59,18 +59,18 @@ class Volume {
   // Checks that the store works, and reads the owner markers. One thread at a time may call these.
   void Refresh();
   // Finds the cluster's role. Unless `in_doubt`, it inherits the volume if the cluster may, and
-  // posts its charter. `list` is the answer of `source`.
-  void Follow(const Source& source, const ns::VolumeList& list, bool in_doubt);
+  // posts its charter. `list` is the answer of `master_state`.
+  void Follow(const MasterState& master_state, const ns::VolumeList& list, bool in_doubt);
   // Returns what the markers say of any cluster, as of the last Refresh.
   StoreRole RoleByMarkers(const Owner& cluster) const { return RoleOf(cluster, owners_); }
   // Makes the cluster the owner, unless another marker has been added after the first `markers`.
-  absl::Status Claim(const Source& source, const ns::VolumeList& list, uint32_t markers);
+  absl::Status Claim(const MasterState& master_state, const ns::VolumeList& list, uint32_t markers);
 
   // The store remembers a recent state of each cluster, even if all its disks are rolled back. It
   // has several after a crash, or if copies of the disks run. A failed write shows in status().
-  absl::StatusOr<std::vector<Sighting>> ReadSightings(const Owner& self) const;
-  void WriteSighting(const Owner& self, const Sighting& reached,
-                     const std::vector<Sighting>& replaced);
+  absl::StatusOr<std::vector<ObservedPosition>> ReadObservedPositions(const Owner& self) const;
+  void WriteObservedPosition(const Owner& self, const ObservedPosition& reached,
+                             const std::vector<ObservedPosition>& replaced);
 
   // Calls ObjectStore::AbortAbandonedUploads, and logs the result.
   void AbortAbandonedUploads();
@@ -79,10 +79,10 @@ class Volume {
   absl::Status ReadOwners();
   absl::Status AddOwner(const Owner& self);
   void ProbeWrites();
-  StoreRole FindRole(const Source& source, const ns::VolumeList& list, bool in_doubt);
+  StoreRole FindRole(const MasterState& master_state, const ns::VolumeList& list, bool in_doubt);
   // Takes over the promises of other clusters, and then the volume.
-  absl::Status TakeOver(const Source& source, const ns::VolumeList& list,
-                        const std::vector<PostedCharter>& charters);
+  absl::Status TakeOver(const MasterState& master_state, const ns::VolumeList& list,
+                        const std::vector<StoredClusterMarker>& cluster_markers);
   std::string OwnerMarkerName(size_t number) const;
 
   Env* const env_;
@@ -91,8 +91,8 @@ class Volume {
   const std::string id_;
   const StoreConfig config_;
   Micros next_probe_;
-  std::vector<Owner> owners_;  // see RoleOf; only for Refresh, Follow and Claim
-  CharterBoard board_;         // likewise
+  std::vector<Owner> owners_;       // see RoleOf; only for Refresh, Follow and Claim
+  ClusterMarkers cluster_markers_;  // likewise
   // Likewise: who has taken over the promises, and how many owners there were then.
   std::optional<std::pair<Owner, size_t>> promised_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
@@ -100,7 +100,7 @@ class Volume {
   bool read_failed_ = false;
   StoreRole role_ = StoreRole::kUnknown;
   uint32_t claims_ = 0;
-  ns::Position chartered_;
+  ns::Position marker_position_;
 };
 
 }  // namespace jfs::blocks

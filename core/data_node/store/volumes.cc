@@ -60,9 +60,9 @@ absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
 }
 
 // The standing in an answer can be later than its position, unlike the list.
-Sighting SightingOf(Source source, const ns::VolumeList& list) {
-  source.standing.last_stamp = list.last_stamp;
-  return source.sighting();
+ObservedPosition ObservedPositionOf(MasterState master_state, const ns::VolumeList& list) {
+  master_state.cluster_mode.last_stamp = list.last_stamp;
+  return master_state.observed_position();
 }
 
 }  // namespace
@@ -208,21 +208,22 @@ absl::Status Volumes::Join(const ns::VolumeList& list) {
 absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained, Duration fresh_for) {
   const MonitorLock refreshing(*refreshing_);
   absl::Status joined = absl::AbortedError("");
-  Source source;
+  MasterState master_state;
   ns::VolumeList list;
   for (size_t attempt = 0; absl::IsAborted(joined) && attempt <= stores_.size(); ++attempt) {
-    JFS_ASSIGN_OR_RETURN(list, masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
-    reads_copies_ = source.standing.mode == ns::Standing::Mode::kPast;
+    JFS_ASSIGN_OR_RETURN(list, masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &master_state));
+    reads_copies_ = master_state.cluster_mode.kind == ns::ClusterMode::Kind::kPast;
     joined = Join(list);
   }
   if (joined.ok()) {
-    const bool fresh = env_->Now() < stores_checked_ + fresh_for && source.cluster() == self() &&
+    const bool fresh = env_->Now() < stores_checked_ + fresh_for &&
+                       master_state.cluster() == self() &&
                        std::ranges::all_of(all(), &Volume::IsCalm);
     if (!fresh) {
       stores_checked_ = env_->Now();
       for (Volume* const volume : all()) volume->Refresh();
     }
-    NoteSource(source, list, maintained, fresh);
+    NoteSource(master_state, list, maintained, fresh);
   }
   const MonitorLock lock(*monitor_);
   if (!joined.ok() && joined != ready_) {
@@ -232,14 +233,14 @@ absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained, Duration 
   return joined;
 }
 
-void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
+void Volumes::NoteSource(const MasterState& master_state, const ns::VolumeList& list,
                          const std::vector<uint32_t>& maintained, bool stores_are_fresh) {
-  const Owner owner = source.cluster();
-  const bool past = source.standing.mode == ns::Standing::Mode::kPast;
-  const Sighting now = SightingOf(source, list);
+  const Owner owner = master_state.cluster();
+  const bool past = master_state.cluster_mode.kind == ns::ClusterMode::Kind::kPast;
+  const ObservedPosition now = ObservedPositionOf(master_state, list);
   // A sighting that the masters contradict is kept, also if it is the older one.
-  std::optional<Sighting> contradicted;
-  const auto compare = [&](const Sighting& one) {
+  std::optional<ObservedPosition> contradicted;
+  const auto compare = [&](const ObservedPosition& one) {
     if (!DescendsFrom(one, now, list.gaps))
       contradicted = std::max(contradicted.value_or(one), one);
   };
@@ -251,22 +252,22 @@ void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
   const auto maintains = [&](const Volume* volume) {
     return !past && std::ranges::count(maintained, volume->number()) > 0;
   };
-  std::vector<std::pair<Volume*, absl::StatusOr<std::vector<Sighting>>>> reads;
+  std::vector<std::pair<Volume*, absl::StatusOr<std::vector<ObservedPosition>>>> reads;
   for (Volume* const volume : all()) {
-    auto& stored = reads.emplace_back(volume, std::vector<Sighting>()).second;
-    if (!asked || maintains(volume)) stored = volume->ReadSightings(owner);
+    auto& stored = reads.emplace_back(volume, std::vector<ObservedPosition>()).second;
+    if (!asked || maintains(volume)) stored = volume->ReadObservedPositions(owner);
     if (stored.ok()) std::ranges::for_each(*stored, compare);
   }
-  const Sighting seen = contradicted.value_or(now);
+  const ObservedPosition seen = contradicted.value_or(now);
   std::map<uint32_t, StoreRole> roles;
   bool witnessed = false;
   for (const auto& [volume, stored] : reads) {
     if (!stores_are_fresh)
-      volume->Follow(source, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
+      volume->Follow(master_state, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
     if (!stored.ok()) continue;
     roles[volume->number()] = volume->status().role;
     if (maintains(volume) && (stored->empty() || std::ranges::max(*stored) < seen))
-      volume->WriteSighting(owner, seen, *stored);
+      volume->WriteObservedPosition(owner, seen, *stored);
     witnessed = witnessed || !stored->empty();
   }
   if (witnessed && !contradicted.has_value() && list.gaps.size() > ns::ReserveStamps::kKeptGaps)
@@ -284,30 +285,30 @@ SeenPosition Volumes::seen() const {
   return {self_.branch, seen_.position, seen_.last_stamp};
 }
 
-Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
+Authority Volumes::AuthorityOf(const MasterState& master_state, uint32_t volume) const {
   const MonitorLock lock(*monitor_);
   const auto role = roles_.find(volume);
-  return {source, role == roles_.end() ? StoreRole::kUnknown : role->second,
-          ready_.ok() && present_ && source.cluster() == self_, bugs_};
+  return {master_state, role == roles_.end() ? StoreRole::kUnknown : role->second,
+          ready_.ok() && present_ && master_state.cluster() == self_, bugs_};
 }
 
 absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {
   const MonitorLock refreshing(*refreshing_);
   JFS_ASSIGN_OR_RETURN(Volume* const volume, Numbered(claim.volume));
-  Source source;
+  MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
-                       masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &source));
-  return volume->Claim(source, list, claim.markers);
+                       masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &master_state));
+  return volume->Claim(master_state, list, claim.markers);
 }
 
 absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
   const SeenPosition before = seen();
   MasterLink link(env_, leader);
   link.set_cluster(masters_->cluster());
-  Source source;
+  MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
-                       link.Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
-  if (!CheckCluster(list).ok() || !source.acts()) return Rank::kOther;
+                       link.Ask<ns::VolumeList>(ns::ListVolumes{}, &master_state));
+  if (!CheckCluster(list).ok() || !master_state.acts()) return Rank::kOther;
   Rank rank = Rank::kGuest;
   const MonitorLock refreshing(*refreshing_);
   for (Volume* const volume : all()) {
@@ -316,15 +317,15 @@ absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
     if (info == list.volumes.end() || !volume->store().IsAt(info->uri)) continue;
     volume->Refresh();
     if (!volume->status().readable) return absl::UnavailableError(volume->problem());
-    const StoreRole role = volume->RoleByMarkers(source.cluster());
+    const StoreRole role = volume->RoleByMarkers(master_state.cluster());
     if (role == StoreRole::kOwner) rank = Rank::kOwner;
     if (role != StoreRole::kSuperseded) continue;
     link.Tell(ns::Supersede{list.epoch}).IgnoreError();
     return Rank::kOther;
   }
-  const bool outdated =
-      source.cluster() == Owner{before.branch, before.position.lineage()} &&
-      !DescendsFrom({before.position, before.last_stamp}, SightingOf(source, list), list.gaps);
+  const bool outdated = master_state.cluster() == Owner{before.branch, before.position.lineage()} &&
+                        !DescendsFrom({before.position, before.last_stamp},
+                                      ObservedPositionOf(master_state, list), list.gaps);
   return outdated ? Rank::kOther : rank;
 }
 

@@ -41,8 +41,9 @@ class Volumes {
   // leader that has lost the store is told so.
   enum class Rank : uint8_t { kOther, kGuest, kOwner };
   absl::StatusOr<Rank> Examine(Masters* leader);
-  // Returns what may be destroyed in a volume on the word of `source`, as of the last Refresh.
-  Authority AuthorityOf(const Source& source, uint32_t volume) const;
+  // Returns what may be destroyed in a volume on the word of `master_state`, as of the last
+  // Refresh.
+  Authority AuthorityOf(const MasterState& master_state, uint32_t volume) const;
 
   // OK if clients can be served: all volumes are open, and the masters were those of this server's
   // cluster when they last answered. A store that fails later does not change that.
@@ -64,7 +65,7 @@ class Volumes {
 
  private:
   absl::Status Join(const ns::VolumeList& list);
-  void NoteSource(const Source& source, const ns::VolumeList& list,
+  void NoteSource(const MasterState& master_state, const ns::VolumeList& list,
                   const std::vector<uint32_t>& maintained, bool stores_are_fresh);
   absl::Status CheckCluster(const ns::VolumeList& list);
   absl::Status RecordCluster(uint64_t cluster);
@@ -89,7 +90,7 @@ class Volumes {
   absl::Status ready_;
   std::map<uint32_t, absl::Status> unopened_;
   Owner self_;
-  Sighting seen_;
+  ObservedPosition seen_;
   bool store_asked_ = false;
   bool present_ = false;                 // see Authority
   std::map<uint32_t, StoreRole> roles_;  // of `self_`, by volume

@@ -140,9 +140,9 @@ void JournalNode::ReadStatus(NodeStatus* out) const {
   if (follower_.has_value() && follower_->phase() == mirror::Follower::Phase::kFollowing) {
     status.raft.leader = kAnotherMaster;
   }
-  if (!replica_.has_value() || !follower_.has_value() || !follower_->fence().has_value()) return;
+  if (!replayer_.has_value() || !follower_.has_value() || !follower_->fence().has_value()) return;
   const mirror::Fence& fence = *follower_->fence();
-  status.position = ns::Position::Of(static_cast<uint16_t>(fence.lineage), replica_->last());
+  status.position = ns::Position::Of(static_cast<uint16_t>(fence.lineage), replayer_->last());
   status.raft.term = raft::Term(fence.term);
   if (uint64_t cluster = 0; absl::SimpleHexAtoi(fence.cluster, &cluster)) {
     status.raft.membership.cluster = ClusterId(cluster);
@@ -153,9 +153,9 @@ MirrorStatus JournalNode::mirror_status() const {
   if (leader_ != nullptr) return leader_->mirror_status();
   MirrorStatus status;
   status.problem = problem_;
-  if (replica_.has_value()) {
+  if (replayer_.has_value()) {
     status.outbox.record.state = ns::MirrorState::kOn;
-    status.outbox.record.mirrored = status.outbox.record.last = replica_->last();
+    status.outbox.record.mirrored = status.outbox.record.last = replayer_->last();
   }
   return status;
 }
@@ -256,8 +256,8 @@ absl::Status JournalNode::BeginFollowing() {
     return absl::OkStatus();
   }
   JFS_RETURN_IF_ERROR(ns::EnsureIndexes(store_));
-  JFS_ASSIGN_OR_RETURN(replica_, ns::Replica::Open(*store_, config_.bugs));
-  follower_.emplace(limits_, mirror::FollowedTo{replica_->last(), replica_->chain()});
+  JFS_ASSIGN_OR_RETURN(replayer_, ns::JournalReplayer::Open(*store_, config_.bugs));
+  follower_.emplace(limits_, mirror::FollowedTo{replayer_->last(), replayer_->chain()});
   return absl::OkStatus();
 }
 
@@ -340,7 +340,7 @@ absl::Status JournalNode::ActWithoutLeader() {
             ". This master changes nothing there. To go on with that tree, stop the other "
             "cluster, and set namespace.backend.ots.recovery.mode=true"));
       }
-      if (!loading_.has_value() && replica_->last() > 0) {
+      if (!loading_.has_value() && replayer_->last() > 0) {
         return AwaitOperator(absl::StrCat(
             why, ". This master has a state already. To recover, empty its namespace.meta-dir"));
       }
@@ -371,14 +371,14 @@ absl::Status JournalNode::ApplyRuns(const std::vector<mirror::JournalRun>& runs)
     if (loading_.has_value() && !loading_->table.has_value()) {
       loading_->begins = run.first - 1;
       loading_->table.emplace(follower_->fence()->copy);
-      replica_ =
-          ns::Replica::BeginLoading(run.first - 1, run.rows.front().previous_chain, config_.bugs);
+      replayer_ = ns::JournalReplayer::BeginLoading(run.first - 1, run.rows.front().previous_chain,
+                                                    config_.bugs);
     }
     kv::WriteBatch batch;
     for (size_t i = 0; i < run.rows.size(); ++i) {
       const bool last = i + 1 == run.rows.size();
       const uint64_t chain = last ? run.chain : run.rows[i + 1].previous_chain;
-      JFS_RETURN_IF_ERROR(replica_->Apply(*store_, run.rows[i], chain, &batch));
+      JFS_RETURN_IF_ERROR(replayer_->Apply(*store_, run.rows[i], chain, &batch));
     }
     JFS_RETURN_IF_ERROR(store_->Write(batch));
     ++written_;
@@ -394,7 +394,7 @@ void JournalNode::BeginLoading(const std::string& why) {
     out_.events.push_back({Event::Severity::kInfo,
                            absl::StrCat("this master loads the state from Tablestore: ", why)});
   }
-  replica_.reset();
+  replayer_.reset();
   follower_.reset();
   loading_.emplace();
   out_.next_deadline = now_;
@@ -428,7 +428,7 @@ absl::Status JournalNode::Load(std::span<const mirror::CallEnded> ended) {
     if (mirror::SequenceOf(row.position) > loading_->begins) continue;
     rows.emplace_back(std::move(row.key), *std::move(row.value));
   }
-  JFS_RETURN_IF_ERROR(replica_->AddRows(*store_, rows, &batch));
+  JFS_RETURN_IF_ERROR(replayer_->AddRows(*store_, rows, &batch));
   Ask(std::move(output.calls), kTableReader);
   out_.next_deadline = std::min(out_.next_deadline, output.next_deadline);
   if (!loading_->table->problem().empty()) problem_ = loading_->table->problem();
@@ -438,11 +438,11 @@ absl::Status JournalNode::Load(std::span<const mirror::CallEnded> ended) {
       loading_->ends = follower_->fence()->last;
     }
   }
-  const bool done = loading_->ends.has_value() && replica_->last() >= *loading_->ends;
+  const bool done = loading_->ends.has_value() && replayer_->last() >= *loading_->ends;
   if (done) batch.Delete(kLoadingKey);
   if (!batch.empty()) JFS_RETURN_IF_ERROR(store_->Write(batch));
   if (!done) return absl::OkStatus();
-  replica_->FinishLoading();
+  replayer_->FinishLoading();
   loading_.reset();
   out_.events.push_back({Event::Severity::kInfo, "state loaded; now a follower"});
   return absl::OkStatus();

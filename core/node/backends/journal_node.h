@@ -21,7 +21,7 @@
 #include "core/node/node.h"
 #include "core/node/raft/raft_node.h"
 #include "core/node/snapshot_sender.h"
-#include "core/ns/recovery/replica.h"
+#include "core/ns/recovery/journal_replayer.h"
 
 namespace jfs::node {
 
@@ -144,7 +144,7 @@ class JournalNode final : public Node {
   std::map<JobToken, Job> jobs_;
 
   // As follower.
-  std::optional<ns::Replica> replica_;
+  std::optional<ns::JournalReplayer> replayer_;
   std::optional<mirror::Follower> follower_;
   Micros next_attempt_;       // to lead, or to follow after all
   Duration pause_ = kPause;   // after the next attempt that fails

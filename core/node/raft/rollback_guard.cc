@@ -13,9 +13,10 @@ namespace {
 bool ProvesLoss(const ns::Namespace& state, const PositionSeen& seen, bool proven) {
   return seen.position.lineage() == state.position().lineage() &&
          (proven ||
-          !blocks::DescendsFrom({seen.position, seen.last_stamp},
-                                blocks::Source{state.position(), state.standing()}.sighting(),
-                                state.authority().gaps)) &&
+          !blocks::DescendsFrom(
+              {seen.position, seen.last_stamp},
+              blocks::MasterState{state.position(), state.cluster_mode()}.observed_position(),
+              state.authority().gaps)) &&
          state.has_namespaces() && state.recovery().state == ns::RecoveryState::kNone;
 }
 

@@ -340,8 +340,8 @@ void Fields(Archive& a, Op& op) {
     a.Number(op.id);
     a.Number(op.since);
     a.Number(op.millis);
-  } else if constexpr (std::is_same_v<T, SetMirrorTitle>) {
-    TitleFields(a, op.title);
+  } else if constexpr (std::is_same_v<T, SetFencingToken>) {
+    FencingTokenFields(a, op.fencing_token);
   } else if constexpr (std::is_same_v<T, Supersede>) {
     a.Number(op.epoch);
     a.Flag(op.mirror_lost);
@@ -453,7 +453,7 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ClaimRecovered>) {
     if (version < kThirdVersion) return;
     a.Number(op.skip);
-    TitleFields(a, op.title);
+    FencingTokenFields(a, op.fencing_token);
   } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
     op.rules = kIsolationRules + version - kOperationVersion;
   }

@@ -201,9 +201,9 @@ void XAttrFields(Archive& a, X& xattr) {
 }
 
 template <typename Archive, typename T>
-void TitleFields(Archive& a, T& title) {
-  a.Number(title.place);
-  a.Number(title.revision);
+void FencingTokenFields(Archive& a, T& fencing_token) {
+  a.Number(fencing_token.place);
+  a.Number(fencing_token.revision);
 }
 
 template <typename Archive, typename S>
@@ -252,8 +252,8 @@ void StatusFields(Archive& a, Status& status) {
 }
 
 template <typename Archive, typename V>
-void ViewersFields(Archive a, V& viewers) {
-  a.List(viewers, [&a](auto& range) {
+void SnapshotSetFields(Archive a, V& snapshot_set) {
+  a.List(snapshot_set, [&a](auto& range) {
     a.Number(range.root);
     a.Number(range.first);
     a.Number(range.last);

@@ -15,7 +15,7 @@ uint64_t FindLevel(const Op& op) {
   } else if constexpr (kIsOneOf<Op, ClaimRecovered>) {
     if (op.skip != 0) return kAuthorityFeatureLevel;
   }
-  if constexpr (kIsOneOf<Op, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject>) {
+  if constexpr (kIsOneOf<Op, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject>) {
     return kAuthorityFeatureLevel;
   } else if constexpr (kIsOneOf<Op, AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot,
                                 ScheduleSnapshots, RunSchedule, StoreCapture>) {

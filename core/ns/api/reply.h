@@ -193,21 +193,21 @@ struct VolumeInfo {
   friend bool operator==(const VolumeInfo&, const VolumeInfo&) = default;
 };
 // What a cluster tells its successors, through the block store.
-struct Charter {
-  MirrorTitle mirror;  // whoever fences it off there inherits the store
+struct ClusterMarker {
+  FencingToken mirror;  // whoever fences it off there inherits the store
   // For how much longer backups and retained moments need the objects that exist now.
   uint64_t hold_seconds = 0, retention_seconds = 0;
-  friend bool operator==(const Charter&, const Charter&) = default;
+  friend bool operator==(const ClusterMarker&, const ClusterMarker&) = default;
 };
 // How far a state may be believed. It accompanies every answer to a data server.
-struct Standing {
-  enum class Mode : uint8_t {
+struct ClusterMode {
+  enum class Kind : uint8_t {
     kLive = 0,
     kSafeMode = 1,
     kSuperseded = 2,
     kPast = 3,  // a clone, or a recovery before its claim
   };
-  Mode mode = Mode::kLive;
+  Kind kind = Kind::kLive;
   uint64_t branch = 0;
   uint64_t last_stamp = 0;  // that it has handed out
   bool finalized = false;   // it follows kAuthorityRules
@@ -216,7 +216,7 @@ struct Standing {
   bool snapshots = false;   // and kSnapshotRules
   bool captures = false;    // ListCaptures has some
 
-  friend bool operator==(const Standing&, const Standing&) = default;
+  friend bool operator==(const ClusterMode&, const ClusterMode&) = default;
 };
 // Each leader skips a random number of stamps. Two histories that go on from one snapshot of the
 // disks reach the same positions, but with different stamps.
@@ -234,9 +234,9 @@ struct VolumeList {
   };
   std::vector<Name> names;
   // The rest is encoded only for data servers.
-  Charter charter = {};
-  uint64_t charter_version = 0;     // rises when the charter changes, and also otherwise
-  MirrorTitle fenced = {};          // as in AuthorityRecord
+  ClusterMarker cluster_marker = {};
+  uint64_t marker_version = 0;      // rises when the charter changes, and also otherwise
+  FencingToken fenced = {};         // as in AuthorityRecord
   uint64_t epoch = 0;               // likewise
   std::vector<StampGap> gaps = {};  // likewise
   uint64_t last_stamp = 0;          // at the position of this reply

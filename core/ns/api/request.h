@@ -521,10 +521,10 @@ struct FinishRecovery {
 
 // Says that a cluster has held the fence of a mirror. Of two titles for one place, the one with the
 // higher revision has fenced the other off.
-struct MirrorTitle {
+struct FencingToken {
   uint64_t place = 0;     // differs between a mirror and its copy; 0: no title
   uint64_t revision = 0;  // of the fence
-  friend bool operator==(const MirrorTitle&, const MirrorTitle&) = default;
+  friend bool operator==(const FencingToken&, const FencingToken&) = default;
 };
 
 // Reports that the mirror belongs to this cluster now. The store continues with the next lineage,
@@ -536,7 +536,7 @@ struct ClaimRecovered {
   bool whole = false;  // as in SetMirror
   // Both are set from kAuthorityRules on.
   uint64_t skip = 0;  // as in BeginLineage
-  MirrorTitle title = {};
+  FencingToken fencing_token = {};
 };
 
 // ---- A new cluster with the state of an earlier one ----
@@ -599,8 +599,8 @@ inline constexpr uint64_t kAllHolds = UINT64_MAX;
 // ---- Authority (authority_record.h), only for superusers ----
 
 // Reports that the leader has taken the mirror at a new place.
-struct SetMirrorTitle {
-  MirrorTitle title;
+struct SetFencingToken {
+  FencingToken fencing_token;
 };
 
 // Reports that another cluster has taken the block store or the mirror. It is ignored if an
@@ -727,7 +727,7 @@ using Operation = std::variant<
     BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
     EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
     IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
-    SetStoragePolicy, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject,
+    SetStoragePolicy, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
     StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
 

@@ -22,13 +22,13 @@ struct SnapshotRange {
 };
 
 // The snapshots that contain an inode, or need a row. Sorted, and without overlaps.
-using Viewers = std::vector<SnapshotRange>;
+using SnapshotSet = std::vector<SnapshotRange>;
 
 // What an inode records for snapshots. All zero unless a snapshot was involved in a change of it.
 struct SnapshotTrace {
-  // Of the snapshots before `moved`, exactly `viewers` contain the inode, wherever it is now.
+  // Of the snapshots before `moved`, exactly `snapshot_set` contain the inode, wherever it is now.
   SnapshotId moved = 0;
-  Viewers viewers = {};
+  SnapshotSet snapshot_set = {};
   // Changes with what a diff could otherwise only find in other rows: the entries of a directory,
   // extended attributes, and truncations. Only differences between two values have a meaning.
   uint64_t digest = 0;

@@ -5,10 +5,10 @@
 // Commands that change the AuthorityRecord or the settings.
 namespace jfs::ns {
 
-absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetMirrorTitle& op) {
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetFencingToken& op) {
   AuthorityRecord authority = tx->state().authority;
   // An operator may have given the mirror up meanwhile.
-  if (tx->state().outbox.recording()) authority.kept = op.title;
+  if (tx->state().outbox.recording()) authority.kept = op.fencing_token;
   tx->SetAuthority(std::move(authority));
   return Reply{};
 }
@@ -26,7 +26,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate&) {
   State& state = tx->state();
   const AuthorityRecord before = state.authority;
   tx->SetAuthority({.epoch = before.epoch + 1,
-                    .kept = before.mirror_lost ? MirrorTitle() : before.kept,
+                    .kept = before.mirror_lost ? FencingToken() : before.kept,
                     .gaps = before.gaps});
   tx->MarkChanged();
   if (!before.mirror_lost) return Reply{};

@@ -52,7 +52,7 @@ std::optional<Reply> CheckSource(const State& state, const FileAt& target, const
     return Refuse(Code::kConcatOtherDirectory, {sent, target.path});
   }
   // Snapshots find their objects by the file and index at which they have them.
-  if (!state.snapshots.ViewersOf(source.parent, from).empty())
+  if (!state.snapshots.SnapshotSetOf(source.parent, from).empty())
     return Refuse(Code::kConcatInSnapshot, {sent});
   if (from.id == to.id) return Refuse(Code::kConcatOntoItself, {sent, target.path});
   // A migration drops empty blocks.

@@ -129,7 +129,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
     const FileRecord& old = at.file->record.file;
     QuotaChange change{.names = 1, .freed_names = 1};
     change.freed_space = old.charged_bytes() * old.replication;
-    if (!tx->snapshots().ViewersOf(at.parent(), old).empty()) change = {.names = 1};
+    if (!tx->snapshots().SnapshotSetOf(at.parent(), old).empty()) change = {.names = 1};
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent(), change));
     RemoveFile(tx, at.parent(), at.path.last(), *at.file);
   } else {

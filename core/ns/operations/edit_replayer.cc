@@ -206,7 +206,7 @@ absl::StatusOr<Reply> EditReplayer::RecopyBlock(InodeId id, uint64_t index) {
   FileRecord record = file.at.file->record.file;
   StoredBlock lost;
   JFS_ASSIGN_OR_RETURN(lost.block, ReadBlock(tx_->view(), record, index, &lost.row_hash));
-  RetireObject(tx_, {Viewers(), id, record.replication, index}, lost.block);
+  RetireObject(tx_, {SnapshotSet(), id, record.replication, index}, lost.block);
   Block block = tx_->NewBlock();
   block.bytes = lost.block.bytes;
   SetBlock(tx_, &record, index, block, lost.row_hash);

@@ -68,16 +68,17 @@ absl::StatusOr<BlockState> DescribeBlock(const State& state, const kv::View& vie
 
 // Adds the fault of an extent that only snapshots have, with its path in the newest one of a root.
 absl::Status ListKeptFault(const State& state, const kv::View& view, const FaultRow& row,
-                           const KeptExtent& extent, const SnapshotRange& viewers,
+                           const KeptExtent& extent, const SnapshotRange& snapshot_set,
                            BlockFaults* faults) {
-  JFS_ASSIGN_OR_RETURN(const Directory* const root, state.tree.Find(view, viewers.root));
-  const SnapshotView past(&view, viewers.root, viewers.last);
-  InodeLocator locator(&past, viewers.root);
+  JFS_ASSIGN_OR_RETURN(const Directory* const root, state.tree.Find(view, snapshot_set.root));
+  const SnapshotView past(&view, snapshot_set.root, snapshot_set.last);
+  InodeLocator locator(&past, snapshot_set.root);
   JFS_ASSIGN_OR_RETURN(const InodeLocator::Inode* const file,
                        locator.Find(extent.file_id, FileType::kFile));
   Path path = Path::Parse(state.tree.PathOf(root))->Child(kSnapshotName);
   if (file != nullptr)
-    path = path.Child(state.snapshots.Find(viewers.last)->record.status.name).Child(file->Path());
+    path =
+        path.Child(state.snapshots.Find(snapshot_set.last)->record.status.name).Child(file->Path());
   faults->blocks.push_back({state.tree.NamespaceOf(root),
                             extent.file_id,
                             path.text(),
@@ -89,13 +90,14 @@ absl::Status ListKeptFault(const State& state, const kv::View& view, const Fault
 // Adds the fault, unless its file is deleted and in no snapshot.
 absl::Status ListFault(const State& state, const kv::View& view, const FaultRow& row,
                        BlockFaults* faults) {
-  Viewers viewers;
+  SnapshotSet snapshot_set;
   JFS_ASSIGN_OR_RETURN(const auto kept,
-                       ReadKeptExtent(state, view, row.block, row.stamp, &viewers));
+                       ReadKeptExtent(state, view, row.block, row.stamp, &snapshot_set));
   if (kept.has_value()) {
-    viewers = state.snapshots.Span(std::move(viewers));
-    return viewers.empty() ? absl::OkStatus()
-                           : ListKeptFault(state, view, row, *kept, viewers.front(), faults);
+    snapshot_set = state.snapshots.Span(std::move(snapshot_set));
+    return snapshot_set.empty()
+               ? absl::OkStatus()
+               : ListKeptFault(state, view, row, *kept, snapshot_set.front(), faults);
   }
   JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, row.record.file_id));
   if (file.ns == 0) return absl::OkStatus();

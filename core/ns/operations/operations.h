@@ -90,7 +90,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreCapture& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MoveVolume& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op);
 // And for these, which pass authority on.
-absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetMirrorTitle& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetFencingToken& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Supersede& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetSettings& op);

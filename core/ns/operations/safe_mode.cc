@@ -89,7 +89,7 @@ std::string SafeModeText(const Operation& operation) {
           [](const MarkBlock&) { return std::string(); },
           [](const MoveVolume&) { return std::string(); },
           [](const HoldObjects&) { return std::string(); },
-          [](const SetMirrorTitle&) { return std::string(); },
+          [](const SetFencingToken&) { return std::string(); },
           [](const Supersede&) { return std::string(); },
           [](const Reinstate&) { return std::string(); },
           [](const SetSettings&) { return std::string(); },

@@ -82,16 +82,16 @@ uint64_t CoarseSeconds(uint64_t millis) {
   return (seconds / step + 1) * step;
 }
 
-Charter CharterOf(const State& state) {
-  Charter charter{.mirror = state.authority.kept};
+ClusterMarker ClusterMarkerOf(const State& state) {
+  ClusterMarker cluster_marker{.mirror = state.authority.kept};
   for (const auto& [id, hold] : state.holds.holds()) {
-    charter.hold_seconds =
-        std::max(charter.hold_seconds, CoarseSeconds(MillisLeft(hold, state.counters)));
+    cluster_marker.hold_seconds =
+        std::max(cluster_marker.hold_seconds, CoarseSeconds(MillisLeft(hold, state.counters)));
   }
-  if (charter.mirror.place != 0) {
-    charter.retention_seconds = state.setting(kRetentionSetting) / 1000;
+  if (cluster_marker.mirror.place != 0) {
+    cluster_marker.retention_seconds = state.setting(kRetentionSetting) / 1000;
   }
-  return charter;
+  return cluster_marker;
 }
 
 }  // namespace
@@ -128,12 +128,12 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View&, const CallCont
   const CountersRecord& counters = state.counters;
   VolumeList list{
       .volumes = state.DescribeVolumes(),
-      .charter = CharterOf(state),
-      .charter_version = counters.sequence + counters.log_time_millis + state.authority.changes,
+      .cluster_marker = ClusterMarkerOf(state),
+      .marker_version = counters.sequence + counters.log_time_millis + state.authority.changes,
       .fenced = state.authority.fenced,
       .epoch = state.authority.epoch,
       .gaps = state.authority.gaps,
-      .last_stamp = state.DescribeStanding().last_stamp};
+      .last_stamp = state.DescribeClusterMode().last_stamp};
   for (const auto& [id, record] : state.namespaces) {
     // A data server would put a new volume into a store that may be another cluster's.
     const bool bound = std::ranges::any_of(list.volumes, [&id = id](const VolumeInfo& volume) {

@@ -140,7 +140,7 @@ class RowReader {
     const auto prefix = static_cast<Prefix>(key[0]);
     KeptRow row;
     if (prefix == Prefix::kSnapshot || !DecodeRecord(value, &row)) return true;
-    for (const SnapshotRange& range : row.viewers) rows_.kept_usage[range.root].Add(row.usage);
+    for (const SnapshotRange& range : row.snapshot_set) rows_.kept_usage[range.root].Add(row.usage);
     if (KeptExtent extent; prefix == Prefix::kKeptExtent && DecodeRecord(row.value, &extent)) {
       rows_.kept_stamps.insert(extent.object.stamp);
       rows_.object_volumes.insert(extent.object.volume);

@@ -346,7 +346,8 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   tx->WriteRecovery();
   tx->FollowOutbox();
   if (op.skip != 0) BeginBranch(tx, branch);
-  tx->SetAuthority({.fenced = op.title, .kept = op.mirror_on ? op.title : MirrorTitle()});
+  tx->SetAuthority(
+      {.fenced = op.fencing_token, .kept = op.mirror_on ? op.fencing_token : FencingToken()});
   return Reply{};
 }
 

@@ -61,7 +61,8 @@ bool SnapshotAudit::Add(std::string_view key, std::string_view value) {
   }
   KeptRow row;
   if (!DecodeRecord(value, &row)) return false;
-  for (const SnapshotRange& range : row.viewers) unmatched_ -= Hash64(KeptIndexKey(range, key));
+  for (const SnapshotRange& range : row.snapshot_set)
+    unmatched_ -= Hash64(KeptIndexKey(range, key));
   if (prefix == Prefix::kCapture) ++counted_.captures;
   if (prefix == Prefix::kStoredCapture) ++counted_.stored_captures;
   return FitsKeptKey(key, row);

@@ -16,8 +16,8 @@ void AuthorityFields(Archive a, R& record) {
   a.Flag(record.superseded);
   a.Flag(record.mirror_lost);
   a.Number(record.epoch);
-  TitleFields(a, record.fenced);
-  TitleFields(a, record.kept);
+  FencingTokenFields(a, record.fenced);
+  FencingTokenFields(a, record.kept);
   GapFields(a, record.gaps);
 }
 

@@ -20,8 +20,8 @@ struct AuthorityRecord {
   bool superseded = false;
   bool mirror_lost = false;         // the successor has the mirror, and not only the block store
   uint64_t epoch = 0;               // how often it was reinstated
-  MirrorTitle fenced = {};          // the claim with which its recovery ended
-  MirrorTitle kept = {};            // of the mirror that it keeps
+  FencingToken fenced = {};         // the claim with which its recovery ended
+  FencingToken kept = {};           // of the mirror that it keeps
   std::vector<StampGap> gaps = {};  // the last few, the oldest first
   friend bool operator==(const AuthorityRecord&, const AuthorityRecord&) = default;
 };

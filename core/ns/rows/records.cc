@@ -145,7 +145,7 @@ StoragePolicy GetPolicy(Decoder& in) {
 template <typename Archive, typename T>
 void TraceFields(Archive a, T& trace) {
   a.Number(trace.moved);
-  ViewersFields(a, trace.viewers);
+  SnapshotSetFields(a, trace.snapshot_set);
   a.Number(trace.digest);
   if constexpr (!std::is_const_v<T>) {
     if (trace == T()) a.Fail();
@@ -548,8 +548,8 @@ std::string EncodeRecord(const PendingDeleteRecord& record) {
   return Record([&](Encoder& out) {
     out.Bool(record.directory);
     out.Bytes(record.cursor);
-    if (record.viewers.empty()) return;
-    ViewersFields(Out(&out), record.viewers);
+    if (record.snapshot_set.empty()) return;
+    SnapshotSetFields(Out(&out), record.snapshot_set);
     out.Varint(record.replication);
   });
 }
@@ -559,9 +559,9 @@ bool DecodeRecord(std::string_view bytes, PendingDeleteRecord* record) {
   record->directory = in.Bool();
   record->cursor = std::string(in.Bytes());
   if (in.rest().empty()) return in.Done();
-  ViewersFields(In(&in), record->viewers);
+  SnapshotSetFields(In(&in), record->snapshot_set);
   In(&in).Number(record->replication);
-  return in.Done() && !record->viewers.empty();
+  return in.Done() && !record->snapshot_set.empty();
 }
 
 std::string EncodeRecord(const SchemaRecord& record) {

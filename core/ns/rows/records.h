@@ -186,7 +186,7 @@ struct PendingDeleteRecord {
   bool directory = false;  // false: a file with rows of blocks or attributes
   std::string cursor;      // entries up to this name are removed already
   // Only for a file that snapshots contain.
-  Viewers viewers = {};
+  SnapshotSet snapshot_set = {};
   uint32_t replication = 0;
 };
 

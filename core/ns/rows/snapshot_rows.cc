@@ -45,7 +45,7 @@ void SnapshotRowFields(Archive a, R& record) {
     a.Flag(record.deleted);
     a.Text(record.cursor);
   } else if constexpr (std::is_same_v<T, KeptRow>) {
-    ViewersFields(a, record.viewers);
+    SnapshotSetFields(a, record.snapshot_set);
     SnapshotUsageFields(a, record.usage);
     a.Text(record.value);
   } else if constexpr (std::is_same_v<T, KeptExtent>) {
@@ -131,10 +131,10 @@ std::string CaptureKey(bool stored, BlockId block, SnapshotId snapshot) {
 
 BlockId BlockOfKeptKey(std::string_view key) { return Decoder(key.substr(1)).U64(); }
 
-std::string KeptNamesKey(const Viewers& viewers) {
+std::string KeptNamesKey(const SnapshotSet& snapshot_set) {
   std::string key = PrefixOf(Prefix::kKeptNames);
   Encoder out(&key);
-  ViewersFields(Out(&out), viewers);
+  SnapshotSetFields(Out(&out), snapshot_set);
   return key;
 }
 
@@ -183,7 +183,7 @@ bool DecodeRecord(std::string_view bytes, SnapshotRecord* record) {
 }
 
 bool DecodeRecord(std::string_view bytes, KeptRow* record) {
-  return DecodeSnapshotRow(bytes, record) && !record->viewers.empty();
+  return DecodeSnapshotRow(bytes, record) && !record->snapshot_set.empty();
 }
 
 bool DecodeRecord(std::string_view bytes, KeptExtent* record) {

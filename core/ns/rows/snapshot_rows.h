@@ -44,7 +44,7 @@ struct SnapshotRecord {
 
 // A row that exists as long as one of its viewers does. Each range has an index row.
 struct KeptRow {
-  Viewers viewers;           // at most one range for each root; none: there is no row
+  SnapshotSet snapshot_set;  // at most one range for each root; none: there is no row
   SnapshotUsage usage = {};  // counts towards each of these roots
   // For a saved row its earlier value, or empty if it did not exist. Otherwise an encoded Capture
   // or KeptExtent, or empty.
@@ -70,7 +70,7 @@ std::string KeptExtentKey(BlockId block, uint64_t stamp);
 std::string CaptureKey(bool stored, BlockId block, SnapshotId snapshot);
 // Returns the block in a key of these two kinds.
 BlockId BlockOfKeptKey(std::string_view key);
-std::string KeptNamesKey(const Viewers& viewers);
+std::string KeptNamesKey(const SnapshotSet& snapshot_set);
 
 // These sort by root, last viewer, first viewer. Their first kKeptIndexHeadBytes end with a hash of
 // the kept key, so they can serve as a cursor that reveals no name.

@@ -20,53 +20,53 @@ absl::StatusOr<KeptRow> ReadKeptRow(const kv::View& view, std::string_view key) 
 
 void KeptRows::Write(std::string_view key, const KeptRow& before, const KeptRow& after) {
   SnapshotHeader& header = table_.header();
-  for (const SnapshotRange& range : before.viewers) {
+  for (const SnapshotRange& range : before.snapshot_set) {
     if (before.usage != SnapshotUsage()) charges_[range.root].Add(before.usage, -1);
-    if (std::ranges::binary_search(after.viewers, range)) continue;
+    if (std::ranges::binary_search(after.snapshot_set, range)) continue;
     const std::string index_key = KeptIndexKey(range, key);
     rows_.Remove(index_key, RowHash(index_key, kKeptIndexValue));
   }
-  for (const SnapshotRange& range : after.viewers) {
+  for (const SnapshotRange& range : after.snapshot_set) {
     if (after.usage != SnapshotUsage()) charges_[range.root].Add(after.usage);
-    if (!std::ranges::binary_search(before.viewers, range))
+    if (!std::ranges::binary_search(before.snapshot_set, range))
       rows_.Insert(KeptIndexKey(range, key), kKeptIndexValue);
   }
-  const uint64_t added = after.viewers.size() - before.viewers.size();
+  const uint64_t added = after.snapshot_set.size() - before.snapshot_set.size();
   header.index_rows += added;
   // A capture has one range.
   if (static_cast<Prefix>(key[0]) == Prefix::kCapture) header.captures += added;
   if (static_cast<Prefix>(key[0]) == Prefix::kStoredCapture) header.stored_captures += added;
 
-  const uint64_t hash = before.viewers.empty() ? 0 : RowHash(key, EncodeRecord(before));
-  if (!after.viewers.empty()) {
+  const uint64_t hash = before.snapshot_set.empty() ? 0 : RowHash(key, EncodeRecord(before));
+  if (!after.snapshot_set.empty()) {
     rows_.Replace(key, hash, EncodeRecord(after));
-  } else if (!before.viewers.empty()) {
+  } else if (!before.snapshot_set.empty()) {
     rows_.Remove(key, hash);
   }
 }
 
-absl::Status KeptRows::Save(const Viewers& viewers, std::string_view key, std::string_view next,
-                            std::optional<std::string_view> old) {
-  if (viewers.empty()) return absl::OkStatus();
+absl::Status KeptRows::Save(const SnapshotSet& snapshot_set, std::string_view key,
+                            std::string_view next, std::optional<std::string_view> old) {
+  if (snapshot_set.empty()) return absl::OkStatus();
   std::string newest_key;
   KeptRow newest;
   // A row that is updated has often been saved already, and a lookup costs less than a seek.
   if (!next.empty() && old != "") {
-    JFS_ASSIGN_OR_RETURN(newest, ReadKeptRow(view_, SavedRowKey(key, viewers.front().first)));
+    JFS_ASSIGN_OR_RETURN(newest, ReadKeptRow(view_, SavedRowKey(key, snapshot_set.front().first)));
   }
-  if (newest.viewers != viewers) {
+  if (newest.snapshot_set != snapshot_set) {
     const auto at = view_.Scan(SavedRowKey(key, kNewestSaved), SavedRowKey(key, kAfterOldestSaved));
     if (at->Valid()) newest_key = at->key();
     if (at->Valid() && !DecodeRecord(at->value(), &newest)) return CorruptRow(newest_key);
     JFS_RETURN_IF_ERROR(at->status());
   }
   SnapshotId served = 0;
-  for (const SnapshotRange& range : newest.viewers) served = std::max(served, range.last);
+  for (const SnapshotRange& range : newest.snapshot_set) served = std::max(served, range.last);
 
-  KeptRow saved{table_.Span(viewers, served + 1)};
-  if (saved.viewers.empty()) {
+  KeptRow saved{table_.Span(snapshot_set, served + 1)};
+  if (saved.snapshot_set.empty()) {
     // So a temporary file leaves nothing behind.
-    if (next.empty() && newest.value.empty() && !table_.Span(newest.viewers).empty())
+    if (next.empty() && newest.value.empty() && !table_.Span(newest.snapshot_set).empty())
       Write(newest_key, newest, {});
     return absl::OkStatus();
   }
@@ -76,29 +76,29 @@ absl::Status KeptRows::Save(const Viewers& viewers, std::string_view key, std::s
   }
   saved.value = std::move(value).value_or("");
   if (saved.value == next) return absl::OkStatus();
-  Write(SavedRowKey(key, std::ranges::min(saved.viewers, {}, &SnapshotRange::first).first), {},
+  Write(SavedRowKey(key, std::ranges::min(saved.snapshot_set, {}, &SnapshotRange::first).first), {},
         saved);
   return absl::OkStatus();
 }
 
-absl::Status KeptRows::KeepNames(const Viewers& viewers, const SnapshotUsage& names) {
-  if (viewers.empty()) return absl::OkStatus();
-  KeptRow after{table_.Span(viewers), names};
-  const std::string key = KeptNamesKey(after.viewers);
+absl::Status KeptRows::KeepNames(const SnapshotSet& snapshot_set, const SnapshotUsage& names) {
+  if (snapshot_set.empty()) return absl::OkStatus();
+  KeptRow after{table_.Span(snapshot_set), names};
+  const std::string key = KeptNamesKey(after.snapshot_set);
   JFS_ASSIGN_OR_RETURN(const KeptRow before, ReadKeptRow(view_, key));
   after.usage.Add(before.usage);
   Write(key, before, after);
   return absl::OkStatus();
 }
 
-absl::Status KeptRows::KeepExtent(Viewers viewers, BlockId block, const KeptExtent& extent,
+absl::Status KeptRows::KeepExtent(SnapshotSet snapshot_set, BlockId block, const KeptExtent& extent,
                                   uint32_t replication) {
   const std::string key = KeptExtentKey(block, extent.object.stamp);
   JFS_ASSIGN_OR_RETURN(const KeptRow before, ReadKeptRow(view_, key));
-  viewers.insert(viewers.end(), before.viewers.begin(), before.viewers.end());
+  snapshot_set.insert(snapshot_set.end(), before.snapshot_set.begin(), before.snapshot_set.end());
   const uint64_t bytes = extent.object.last().bytes();
   Write(key, before,
-        {table_.Span(std::move(viewers)),
+        {table_.Span(std::move(snapshot_set)),
          {.bytes = bytes, .space = bytes * replication},
          EncodeRecord(extent)});
   return absl::OkStatus();
@@ -138,9 +138,9 @@ absl::Status KeptRows::Release(std::string_view index_key, std::vector<Block>* f
   ParseKeptIndexKey(index_key, &range, &key);
   JFS_ASSIGN_OR_RETURN(const KeptRow before, ReadKeptRow(view_, key));
   KeptRow after = before;
-  if (std::erase(after.viewers, range) == 0) return CorruptRow(index_key);
+  if (std::erase(after.snapshot_set, range) == 0) return CorruptRow(index_key);
   Write(key, before, after);
-  if (!after.viewers.empty() || static_cast<Prefix>(key[0]) != Prefix::kKeptExtent)
+  if (!after.snapshot_set.empty() || static_cast<Prefix>(key[0]) != Prefix::kKeptExtent)
     return absl::OkStatus();
   KeptExtent extent;
   if (!DecodeRecord(before.value, &extent)) return CorruptRow(key);

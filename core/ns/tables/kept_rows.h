@@ -32,16 +32,16 @@ class KeptRows {
   void Write(std::string_view key, const KeptRow& before, const KeptRow& after);
 
   // Call it before a row of the tree becomes `next`, which is empty for a removal. Saves its value
-  // for those of the `viewers` of its inode that still read the live row. A caller that knows this
-  // value passes it as `old`, which is empty if there is no row.
-  absl::Status Save(const Viewers& viewers, std::string_view key, std::string_view next,
+  // for those of the `snapshot_set` of its inode that still read the live row. A caller that knows
+  // this value passes it as `old`, which is empty if there is no row.
+  absl::Status Save(const SnapshotSet& snapshot_set, std::string_view key, std::string_view next,
                     std::optional<std::string_view> old = std::nullopt);
 
-  // Counts deleted inodes for as long as one of `viewers` exists.
-  absl::Status KeepNames(const Viewers& viewers, const SnapshotUsage& names);
+  // Counts deleted inodes for as long as one of `snapshot_set` exists.
+  absl::Status KeepNames(const SnapshotSet& snapshot_set, const SnapshotUsage& names);
 
-  // Keeps an extent for `viewers`, besides those that it has.
-  absl::Status KeepExtent(Viewers viewers, BlockId block, const KeptExtent& extent,
+  // Keeps an extent for `snapshot_set`, besides those that it has.
+  absl::Status KeepExtent(SnapshotSet snapshot_set, BlockId block, const KeptExtent& extent,
                           uint32_t replication);
 
   // Cleans up after deleted snapshots, looking at up to `max_rows` index rows. Returns the extents

@@ -49,9 +49,9 @@ std::span<const SnapshotId> SnapshotTable::In(const SnapshotRange& range) const 
 
 // A snapshot of an ancestor contains the inode unless something on the way down was created or
 // moved there after it.
-Viewers SnapshotTable::Collect(const Directory* directory, InodeId file,
-                               const SnapshotTrace& trace) const {
-  Viewers found;
+SnapshotSet SnapshotTable::Collect(const Directory* directory, InodeId file,
+                                   const SnapshotTrace& trace) const {
+  SnapshotSet found;
   SnapshotId since = 0;
   InodeId youngest = 0;
   const auto add = [&](const SnapshotRange& range) {
@@ -66,7 +66,7 @@ Viewers SnapshotTable::Collect(const Directory* directory, InodeId file,
     found.push_back({range.root, first, ids.back()});
   };
   const auto pass = [&](InodeId id, const SnapshotTrace& passed) {
-    std::ranges::for_each(passed.viewers, add);
+    std::ranges::for_each(passed.snapshot_set, add);
     since = std::max(since, passed.moved);
     youngest = std::max(youngest, id);
   };
@@ -79,7 +79,7 @@ Viewers SnapshotTable::Collect(const Directory* directory, InodeId file,
   if (found.size() < 2) return found;
 
   std::ranges::sort(found);
-  Viewers joined;
+  SnapshotSet joined;
   for (const SnapshotRange& range : found) {
     if (!joined.empty() && joined.back().root == range.root &&
         In({range.root, joined.back().last + 1, range.first - 1}).empty()) {
@@ -91,18 +91,18 @@ Viewers SnapshotTable::Collect(const Directory* directory, InodeId file,
   return joined;
 }
 
-Viewers SnapshotTable::ViewersOf(const Directory* directory) const {
-  return empty() ? Viewers() : Collect(directory, 0, {});
+SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* directory) const {
+  return empty() ? SnapshotSet() : Collect(directory, 0, {});
 }
 
-Viewers SnapshotTable::ViewersOf(const Directory* parent, const FileRecord& file) const {
-  return empty() ? Viewers() : Collect(parent, file.id, file.trace);
+SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* parent, const FileRecord& file) const {
+  return empty() ? SnapshotSet() : Collect(parent, file.id, file.trace);
 }
 
-Viewers SnapshotTable::Span(Viewers viewers, SnapshotId first) const {
-  std::ranges::sort(viewers);
-  Viewers spans;
-  for (const SnapshotRange& range : viewers) {
+SnapshotSet SnapshotTable::Span(SnapshotSet snapshot_set, SnapshotId first) const {
+  std::ranges::sort(snapshot_set);
+  SnapshotSet spans;
+  for (const SnapshotRange& range : snapshot_set) {
     const std::span<const SnapshotId> ids =
         In({range.root, std::max(range.first, first), range.last});
     if (ids.empty()) continue;

@@ -48,10 +48,10 @@ class SnapshotTable {
 
   // Return the snapshots that contain an inode, also an unlinked directory, in time linear in its
   // depth. Equal sets give equal results.
-  Viewers ViewersOf(const Directory* directory) const;
-  Viewers ViewersOf(const Directory* parent, const FileRecord& file) const;
+  SnapshotSet SnapshotSetOf(const Directory* directory) const;
+  SnapshotSet SnapshotSetOf(const Directory* parent, const FileRecord& file) const;
   // Returns one range for each root, which spans its viewers with an id from `first` on.
-  Viewers Span(Viewers viewers, SnapshotId first = 0) const;
+  SnapshotSet Span(SnapshotSet snapshot_set, SnapshotId first = 0) const;
 
   void PutRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows);
   void RemoveRoot(InodeId root, RowWriter* rows);  // REQUIRES: it has no snapshots
@@ -65,7 +65,7 @@ class SnapshotTable {
   void Finish(RowWriter* rows);
 
  private:
-  Viewers Collect(const Directory* directory, InodeId file, const SnapshotTrace& trace) const;
+  SnapshotSet Collect(const Directory* directory, InodeId file, const SnapshotTrace& trace) const;
   void RememberRoot(InodeId root, const SnapshotRootRecord& record);
   void Remember(SnapshotId id, const Snapshot& snapshot);
   // Returns the hash of the snapshot's row, or 0 if it has none.

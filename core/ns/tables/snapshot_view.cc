@@ -77,8 +77,8 @@ class SnapshotView::Cursor : public kv::Iterator {
 absl::StatusOr<bool> SnapshotView::TakeSaved(const kv::Iterator& at, std::string* value) const {
   KeptRow row;
   if (!DecodeRecord(at.value(), &row)) return CorruptRow(at.key());
-  const auto range = std::ranges::find(row.viewers, root_, &SnapshotRange::root);
-  if (range == row.viewers.end() || id_ < range->first || id_ > range->last) return false;
+  const auto range = std::ranges::find(row.snapshot_set, root_, &SnapshotRange::root);
+  if (range == row.snapshot_set.end() || id_ < range->first || id_ > range->last) return false;
   *value = std::move(row.value);
   return true;
 }

@@ -11,7 +11,7 @@
 namespace jfs::ns {
 namespace {
 
-Viewers ViewersOfCapture(Transaction* tx, const Capture& capture) {
+SnapshotSet SnapshotSetOfCapture(Transaction* tx, const Capture& capture) {
   return {{tx->snapshots().Find(capture.snapshot)->root, capture.snapshot, capture.snapshot}};
 }
 
@@ -19,13 +19,13 @@ Viewers ViewersOfCapture(Transaction* tx, const Capture& capture) {
 absl::Status WriteCapture(Transaction* tx, const Capture& capture) {
   const std::string key = CaptureKey(/*stored=*/false, capture.block.id, capture.snapshot);
   JFS_ASSIGN_OR_RETURN(const KeptRow before, ReadKeptRow(tx->view(), key));
-  const KeptRow after{ViewersOfCapture(tx, capture), {}, EncodeRecord(capture)};
+  const KeptRow after{SnapshotSetOfCapture(tx, capture), {}, EncodeRecord(capture)};
   tx->kept().Write(key, before, capture.stored() ? KeptRow() : after);
   if (capture.stored())
     tx->kept().Write(CaptureKey(/*stored=*/true, capture.block.id, capture.snapshot), {}, after);
 
   SnapshotTable::Snapshot snapshot = *tx->snapshots().Find(capture.snapshot);
-  if (before.viewers.empty()) ++snapshot.record.unstored;
+  if (before.snapshot_set.empty()) ++snapshot.record.unstored;
   if (capture.stored()) --snapshot.record.unstored;
   snapshot.record.sequence = tx->state().counters.sequence + 1;
   tx->snapshots().Put(capture.snapshot, snapshot, &tx->rows());
@@ -40,7 +40,7 @@ absl::StatusOr<std::optional<Capture>> ReadCapture(const kv::View& view, BlockId
   for (const bool stored : {true, false}) {
     const std::string key = CaptureKey(stored, block, snapshot);
     JFS_ASSIGN_OR_RETURN(const KeptRow row, ReadKeptRow(view, key));
-    if (row.viewers.empty()) continue;
+    if (row.snapshot_set.empty()) continue;
     Capture capture;
     if (!DecodeRecord(row.value, &capture)) return CorruptRow(key);
     return capture;
@@ -76,7 +76,7 @@ absl::Status AddCapture(Transaction* tx, const Capture& capture) {
     for (const Extent& extent : object.extents()) {
       if (block.object.HasExtent(extent.stamp)) continue;
       const Object alone{object.volume, extent.stamp, extent.end, extent.crc32c, extent.start};
-      JFS_RETURN_IF_ERROR(tx->kept().KeepExtent(ViewersOfCapture(tx, capture), block.id,
+      JFS_RETURN_IF_ERROR(tx->kept().KeepExtent(SnapshotSetOfCapture(tx, capture), block.id,
                                                 {capture.file_id, alone}, capture.replication));
     }
   }
@@ -102,7 +102,7 @@ absl::StatusOr<bool> CompleteCapture(Transaction* tx, Capture capture, const Obj
   block.object = block.object.ExtendedBy(tail);
   if (!block.object.IsWellFormed()) return false;
   capture.stored_bytes = block.bytes;
-  JFS_RETURN_IF_ERROR(tx->kept().KeepExtent(ViewersOfCapture(tx, capture), block.id,
+  JFS_RETURN_IF_ERROR(tx->kept().KeepExtent(SnapshotSetOfCapture(tx, capture), block.id,
                                             {capture.file_id, tail}, capture.replication));
   JFS_RETURN_IF_ERROR(WriteCapture(tx, capture));
   return true;

@@ -32,12 +32,12 @@ absl::StatusOr<bool> HasExtentAt(const SnapshotView& view, const BlockPlace& pla
 }
 
 // The file has had the extent until now, so all of its snapshots from some moment on have it.
-absl::StatusOr<Viewers> ViewersOfExtent(Transaction* tx, const BlockPlace& place, BlockId block,
-                                        uint64_t stamp) {
-  Viewers found;
-  if (place.viewers.empty() || tx->state().bugs.Has(PlantedBug::kN40SnapshotLosesObject))
+absl::StatusOr<SnapshotSet> SnapshotSetOfExtent(Transaction* tx, const BlockPlace& place,
+                                                BlockId block, uint64_t stamp) {
+  SnapshotSet found;
+  if (place.snapshot_set.empty() || tx->state().bugs.Has(PlantedBug::kN40SnapshotLosesObject))
     return found;
-  for (const SnapshotRange& range : place.viewers) {
+  for (const SnapshotRange& range : place.snapshot_set) {
     const std::span<const SnapshotId> ids = tx->snapshots().In(range);
     size_t low = 0;
     // Most files are written once, so the search tries the oldest snapshot first.
@@ -87,14 +87,15 @@ void RetireObject(Transaction* tx, const BlockPlace& place, const Block& block,
                   const Object& successor) {
   for (const Extent& extent : block.object.extents()) {
     if (successor.HasExtent(extent.stamp)) continue;
-    const absl::StatusOr<Viewers> viewers = ViewersOfExtent(tx, place, block.id, extent.stamp);
-    if (!viewers.ok()) return tx->Fail(viewers.status());
+    const absl::StatusOr<SnapshotSet> snapshot_set =
+        SnapshotSetOfExtent(tx, place, block.id, extent.stamp);
+    if (!snapshot_set.ok()) return tx->Fail(snapshot_set.status());
     const Object alone{block.object.volume, extent.stamp, extent.end, extent.crc32c, extent.start};
-    if (viewers->empty()) {
+    if (snapshot_set->empty()) {
       BuryExtent(tx, block.id, alone);
     } else {
-      tx->Fail(
-          tx->kept().KeepExtent(*viewers, block.id, {place.file_id, alone}, place.replication));
+      tx->Fail(tx->kept().KeepExtent(*snapshot_set, block.id, {place.file_id, alone},
+                                     place.replication));
     }
   }
 }
@@ -105,14 +106,14 @@ void BuryExtent(Transaction* tx, BlockId block, const Object& object) {
 
 absl::StatusOr<std::optional<KeptExtent>> ReadKeptExtent(const State& state, const kv::View& view,
                                                          BlockId block, uint64_t stamp,
-                                                         Viewers* viewers) {
+                                                         SnapshotSet* snapshot_set) {
   if (state.snapshots.header().index_rows == 0) return std::nullopt;
   const std::string key = KeptExtentKey(block, stamp);
   JFS_ASSIGN_OR_RETURN(KeptRow row, ReadKeptRow(view, key));
-  if (row.viewers.empty()) return std::nullopt;
+  if (row.snapshot_set.empty()) return std::nullopt;
   KeptExtent extent;
   if (!DecodeRecord(row.value, &extent)) return CorruptRow(key);
-  if (viewers != nullptr) *viewers = std::move(row.viewers);
+  if (snapshot_set != nullptr) *snapshot_set = std::move(row.snapshot_set);
   return extent;
 }
 

@@ -15,7 +15,7 @@ namespace jfs::ns {
 
 // Where a block is, or was.
 struct BlockPlace {
-  const Viewers& viewers;  // of the file
+  const SnapshotSet& snapshot_set;  // of the file
   InodeId file_id = 0;
   uint32_t replication = 0;
   uint64_t index = 0;
@@ -30,10 +30,10 @@ void RetireObject(Transaction* tx, const BlockPlace& place, const Block& block,
 // corrupt, that is forgotten.
 void BuryExtent(Transaction* tx, BlockId block, const Object& object);
 
-// Returns nothing unless only snapshots need this extent. `viewers` may be null.
+// Returns nothing unless only snapshots need this extent. `snapshot_set` may be null.
 absl::StatusOr<std::optional<KeptExtent>> ReadKeptExtent(const State& state, const kv::View& view,
                                                          BlockId block, uint64_t stamp,
-                                                         Viewers* viewers = nullptr);
+                                                         SnapshotSet* snapshot_set = nullptr);
 
 }  // namespace jfs::ns
 

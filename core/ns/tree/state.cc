@@ -305,8 +305,8 @@ uint64_t State::setting(std::string_view name) const {
   return found == settings().end() ? 0 : found->second;
 }
 
-Standing State::DescribeStanding() const {
-  Standing standing{
+ClusterMode State::DescribeClusterMode() const {
+  ClusterMode cluster_mode{
       .branch = Branch(),
       .last_stamp = WithLineage(counters.lineage, counters.next_stamp - 1),
       .finalized = limits.rules >= kAuthorityRules,
@@ -315,10 +315,10 @@ Standing State::DescribeStanding() const {
       .extents = limits.rules >= kExtentRules,
       .snapshots = limits.rules >= kSnapshotRules,
       .captures = snapshots.header().captures > 0};
-  if (counters.safe_mode) standing.mode = Standing::Mode::kSafeMode;
-  if (authority.superseded) standing.mode = Standing::Mode::kSuperseded;
-  if (recovery.state != RecoveryState::kNone) standing.mode = Standing::Mode::kPast;
-  return standing;
+  if (counters.safe_mode) cluster_mode.kind = ClusterMode::Kind::kSafeMode;
+  if (authority.superseded) cluster_mode.kind = ClusterMode::Kind::kSuperseded;
+  if (recovery.state != RecoveryState::kNone) cluster_mode.kind = ClusterMode::Kind::kPast;
+  return cluster_mode;
 }
 
 Directory* State::Root(NamespaceId ns) const {
@@ -465,32 +465,33 @@ void Transaction::WriteDirectories() {
   for (const InodeId id : dirty_) {
     Directory* const directory = tree().FindCached(id);
     if (directory == nullptr) continue;  // this entry removed it
-    directory->row_hash = WriteTreeRow(snapshots().ViewersOf(directory), DirectoryKey(id),
+    directory->row_hash = WriteTreeRow(snapshots().SnapshotSetOf(directory), DirectoryKey(id),
                                        directory->row_hash, EncodeRecord(directory->Record()));
     directory->dirty = false;
   }
   dirty_.clear();
   // With its totals saved, every directory of a snapshot has its content summary at once.
   tree().WriteTotals(batch_, [this](const Directory& directory, const RecursiveTotals& below) {
-    const Viewers viewers = snapshots().ViewersOf(&directory);
-    if (viewers.empty()) return;
-    Fail(kept_.Save(viewers, TotalsKey(directory.id),
+    const SnapshotSet snapshot_set = snapshots().SnapshotSetOf(&directory);
+    if (snapshot_set.empty()) return;
+    Fail(kept_.Save(snapshot_set, TotalsKey(directory.id),
                     below == RecursiveTotals() ? "" : EncodeTotals(below)));
   });
 }
 
-uint64_t Transaction::WriteTreeRow(const Viewers& viewers, std::string_view key, uint64_t old_hash,
-                                   std::string_view value) {
-  if (!viewers.empty())
-    Fail(old_hash == 0 ? kept_.Save(viewers, key, value, "") : kept_.Save(viewers, key, value));
+uint64_t Transaction::WriteTreeRow(const SnapshotSet& snapshot_set, std::string_view key,
+                                   uint64_t old_hash, std::string_view value) {
+  if (!snapshot_set.empty())
+    Fail(old_hash == 0 ? kept_.Save(snapshot_set, key, value, "")
+                       : kept_.Save(snapshot_set, key, value));
   if (!value.empty()) return rows_.Replace(key, old_hash, value);
   rows_.Remove(key, old_hash);
   return 0;
 }
 
-void Transaction::RemoveTreeRow(const Viewers& viewers, std::string_view key,
+void Transaction::RemoveTreeRow(const SnapshotSet& snapshot_set, std::string_view key,
                                 std::string_view old) {
-  Fail(kept_.Save(viewers, key, "", old));
+  Fail(kept_.Save(snapshot_set, key, "", old));
   rows_.Remove(key, RowHash(key, old));
 }
 
@@ -521,11 +522,11 @@ Directory* Transaction::AddDirectory(InodeId id, const DirectoryRecord& record) 
 }
 
 void Transaction::RemoveDirectory(Directory* directory) {
-  const Viewers viewers = snapshots().ViewersOf(directory);
+  const SnapshotSet snapshot_set = snapshots().SnapshotSetOf(directory);
   if (directory->row_hash != 0)
-    WriteTreeRow(viewers, DirectoryKey(directory->id), directory->row_hash, "");
-  if (directory->totals_dirty) Fail(kept_.Save(viewers, TotalsKey(directory->id), ""));
-  Fail(kept_.KeepNames(viewers, {.directories = 1}));
+    WriteTreeRow(snapshot_set, DirectoryKey(directory->id), directory->row_hash, "");
+  if (directory->totals_dirty) Fail(kept_.Save(snapshot_set, TotalsKey(directory->id), ""));
+  Fail(kept_.KeepNames(snapshot_set, {.directories = 1}));
   snapshots().RemoveRoot(directory->id, &rows_);
   if (directory->features().xattr_count > 0) {
     const auto zone = ReadRecord<Reencryption>(view(), ZoneRowKey(directory->id));

@@ -164,7 +164,7 @@ struct State {
   // Returns VolumeInfo::branch. If no volume is bound, it is the one that a binding would choose.
   uint64_t Branch() const;
   std::vector<VolumeInfo> DescribeVolumes() const;
-  Standing DescribeStanding() const;
+  ClusterMode DescribeClusterMode() const;
 
   // Returns whether rows of deleted trees or snapshots are still to be removed.
   bool deletes_pending() const { return !pending_deletes.empty() || !snapshots.deleted().empty(); }
@@ -235,13 +235,13 @@ class Transaction {
   // Writes the directories that were touched, and their totals. Finish includes it.
   void WriteDirectories();
 
-  // Writes a row of an inode that `viewers` contain, or removes it if `value` is empty. `old_hash`
-  // is as for RowWriter::Replace. Returns the new hash.
-  uint64_t WriteTreeRow(const Viewers& viewers, std::string_view key, uint64_t old_hash,
+  // Writes a row of an inode that `snapshot_set` contain, or removes it if `value` is empty.
+  // `old_hash` is as for RowWriter::Replace. Returns the new hash.
+  uint64_t WriteTreeRow(const SnapshotSet& snapshot_set, std::string_view key, uint64_t old_hash,
                         std::string_view value);
 
   // Removes such a row, which has the value `old`.
-  void RemoveTreeRow(const Viewers& viewers, std::string_view key, std::string_view old);
+  void RemoveTreeRow(const SnapshotSet& snapshot_set, std::string_view key, std::string_view old);
 
   // Records an event at or below `directory`, in case the command turns out to be a mutation.
   void AddEvent(const Directory* directory, FileEvent&& event);

@@ -33,9 +33,9 @@ std::string FileEntry(const FileRecord& file) {
 // Adds the entry of an inode, or removes it if `value` is empty.
 void WriteEntry(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
                 uint64_t old_hash, std::string_view value) {
-  const Viewers viewers = tx->snapshots().ViewersOf(parent);
-  tx->WriteTreeRow(viewers, EntryKey(parent->id, name), old_hash, value);
-  if (viewers.empty()) return;
+  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(parent);
+  tx->WriteTreeRow(snapshot_set, EntryKey(parent->id, name), old_hash, value);
+  if (snapshot_set.empty()) return;
   const uint64_t hash = Hash64(name, Mix64(id));
   tx->ChangeFeatures(parent, [&](DirectoryFeatures& features) {
     features.trace.digest += value.empty() ? 0 - hash : hash;
@@ -50,31 +50,31 @@ void RemoveDirectoryEntry(Transaction* tx, const Directory& directory) {
 
 // Keeps an inode that was moved or unlinked in the snapshots that contained it `before`, and out of
 // those at its new place.
-void MarkMoved(Transaction* tx, const Viewers& before, SnapshotTrace* trace) {
+void MarkMoved(Transaction* tx, const SnapshotSet& before, SnapshotTrace* trace) {
   if (tx->state().bugs.Has(PlantedBug::kN41MoveLeavesSnapshots)) return;
   trace->moved = tx->snapshots().header().next;
-  trace->viewers = before;
+  trace->snapshot_set = before;
 }
 
 // Takes a directory out of its parent, and puts it into `to` unless that is null.
 void Relink(Transaction* tx, Directory* directory, Directory* to = nullptr,
             std::string_view name = {}) {
-  const Viewers before = tx->snapshots().ViewersOf(directory);
+  const SnapshotSet before = tx->snapshots().SnapshotSetOf(directory);
   tx->tree().Unlink(directory, tx->batch());
   if (to != nullptr) tx->tree().Link(directory, to, name, tx->batch());
-  if (tx->snapshots().ViewersOf(directory) == before) return;
+  if (tx->snapshots().SnapshotSetOf(directory) == before) return;
   tx->ChangeFeatures(directory,
                      [&](DirectoryFeatures& features) { MarkMoved(tx, before, &features.trace); });
 }
 
 // For callers that do not have the file's directory.
-Viewers FindViewers(Transaction* tx, const FileRecord& file) {
+SnapshotSet FindSnapshotSet(Transaction* tx, const FileRecord& file) {
   if (tx->snapshots().empty()) return {};
   const auto place = ReadFilePlace(tx->view(), file.id);
   tx->Fail(place.status());
   // The command has resolved the file, unless it is creating it.
   if (!place.ok() || !place->has_value()) return {};
-  return tx->snapshots().ViewersOf(tx->tree().FindCached((*place)->directory), file);
+  return tx->snapshots().SnapshotSetOf(tx->tree().FindCached((*place)->directory), file);
 }
 
 uint64_t Space(const FileRecord& file) { return file.charged_bytes() * file.replication; }
@@ -102,28 +102,28 @@ void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
 // it.
 void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
                  const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
-  const Viewers viewers = tx->snapshots().ViewersOf(parent, file);
-  tx->RemoveTreeRow(viewers, FilePlaceKey(file.id), PlaceOf(parent->id, name));
-  tx->Fail(tx->kept().KeepNames(viewers, {.files = 1}));
+  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(parent, file);
+  tx->RemoveTreeRow(snapshot_set, FilePlaceKey(file.id), PlaceOf(parent->id, name));
+  tx->Fail(tx->kept().KeepNames(snapshot_set, {.files = 1}));
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
   const auto unfinished = tx->state().migration.Find(tx->view(), file.id);
   tx->Fail(unfinished.status());
   if (unfinished.ok()) tx->state().migration.Put(file.id, *unfinished, {}, &tx->rows());
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
     for (size_t i = 0; i < file.inline_blocks.size(); ++i)
-      RetireObject(tx, {viewers, file.id, file.replication, i}, file.inline_blocks[i]);
+      RetireObject(tx, {snapshot_set, file.id, file.replication, i}, file.inline_blocks[i]);
   }
   const bool block_rows = blocks == Blocks::kRemoved && file.block_count > kInlineBlocks;
   if (block_rows || file.xattr_count > 0)
-    PutPendingDelete(tx, file.id, {.viewers = viewers, .replication = file.replication});
+    PutPendingDelete(tx, file.id, {.snapshot_set = snapshot_set, .replication = file.replication});
 }
 
 // Removes at most *left rows whose keys start with `prefix`, and subtracts their number from *left.
 // If *left is 0 then, there may be more rows.
-absl::Status RemoveRows(Transaction* tx, const Viewers& viewers, const std::string& prefix,
+absl::Status RemoveRows(Transaction* tx, const SnapshotSet& snapshot_set, const std::string& prefix,
                         uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
-  for (const CopiedRow& row : rows) tx->RemoveTreeRow(viewers, row.key, row.value);
+  for (const CopiedRow& row : rows) tx->RemoveTreeRow(snapshot_set, row.key, row.value);
   *left -= rows.size();
   return absl::OkStatus();
 }
@@ -131,7 +131,7 @@ absl::Status RemoveRows(Transaction* tx, const Viewers& viewers, const std::stri
 // Removes at most *left rows of a removed file's blocks, like RemoveRows.
 absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteRecord& pending,
                              uint64_t* left) {
-  const Viewers& viewers = pending.viewers;
+  const SnapshotSet& snapshot_set = pending.snapshot_set;
   const std::string prefix = BlocksOf(file);
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
   for (const CopiedRow& row : rows) {
@@ -139,8 +139,8 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteR
     uint32_t index = 0;
     if (!ParseBlockKey(row.key, &file, &index) || !DecodeRecord(row.value, &block))
       return CorruptRow(row.key);
-    RetireObject(tx, {viewers, file, pending.replication, index}, block);
-    tx->RemoveTreeRow(viewers, row.key, row.value);
+    RetireObject(tx, {snapshot_set, file, pending.replication, index}, block);
+    tx->RemoveTreeRow(snapshot_set, row.key, row.value);
   }
   *left -= rows.size();
   return absl::OkStatus();
@@ -149,7 +149,7 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteR
 absl::Status RemoveUnlinkedFile(Transaction* tx, InodeId id, const PendingDeleteRecord& pending,
                                 uint64_t* left) {
   JFS_RETURN_IF_ERROR(RemoveBlockRows(tx, id, pending, left));
-  if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, pending.viewers, XAttrsOf(id), left));
+  if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, pending.snapshot_set, XAttrsOf(id), left));
   if (*left == 0) return absl::OkStatus();
   --*left;
   return RemovePendingDelete(tx, id);
@@ -159,7 +159,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
                                      uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(Directory* const directory, tx->tree().Find(tx->view(), id));
   CHECK(directory != nullptr) << "unlinked directory " << id << " is not known";
-  const Viewers viewers = tx->snapshots().ViewersOf(directory);
+  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(directory);
   const std::string entries = EntriesOf(id);
   // Starts after the rows that earlier steps removed. Otherwise the store would have to skip all
   // its deleted rows again.
@@ -173,7 +173,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     if (!ParseEntryKey(row.key, &parent, &name) || !DecodeRecord(row.value, &entry)) {
       return CorruptRow(row.key);
     }
-    tx->RemoveTreeRow(viewers, row.key, row.value);
+    tx->RemoveTreeRow(snapshot_set, row.key, row.value);
     progress.cursor = std::string(name);
     if (entry.type == FileType::kFile) {
       ReleaseFile(tx, directory, name, entry.file);
@@ -186,7 +186,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
   }
   *left -= rows.size();
   if (*left > 0 && directory->features().xattr_count > 0) {
-    JFS_RETURN_IF_ERROR(RemoveRows(tx, viewers, XAttrsOf(id), left));
+    JFS_RETURN_IF_ERROR(RemoveRows(tx, snapshot_set, XAttrsOf(id), left));
   }
   if (*left == 0) {
     PutPendingDelete(tx, id, progress);
@@ -265,11 +265,11 @@ void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const
                 const FileRecord& file) {
   if (old.record.file == file) return;
   EntryRecord entry{.file = file};
-  const bool in_snapshot = !tx->snapshots().ViewersOf(parent, file).empty();
+  const bool in_snapshot = !tx->snapshots().SnapshotSetOf(parent, file).empty();
   // The file may grow to its old length again, with other bytes.
   if (file.length < old.record.file.length && in_snapshot) ++entry.file.trace.digest;
   // If no snapshot has the file, its entry was saved when the file came here.
-  tx->WriteTreeRow(in_snapshot ? tx->snapshots().ViewersOf(parent) : Viewers(),
+  tx->WriteTreeRow(in_snapshot ? tx->snapshots().SnapshotSetOf(parent) : SnapshotSet(),
                    EntryKey(parent->id, name), old.hash, EncodeRecord(entry));
   const uint64_t bytes = file.length - old.record.file.length;
   const bool closing = old.record.file.open && !file.open;
@@ -319,12 +319,13 @@ void RemoveDirectory(Transaction* tx, Directory* directory, Counted counted) {
 void MoveFile(Transaction* tx, Directory* from, std::string_view from_name, const EntryRow& old,
               Directory* to, std::string_view to_name) {
   FileRecord file = old.record.file;
-  const Viewers viewers = tx->snapshots().ViewersOf(from, file);
-  if (tx->snapshots().ViewersOf(to, file) != viewers) MarkMoved(tx, viewers, &file.trace);
+  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(from, file);
+  if (tx->snapshots().SnapshotSetOf(to, file) != snapshot_set)
+    MarkMoved(tx, snapshot_set, &file.trace);
   WriteEntry(tx, from, from_name, file.id, old.hash, "");
   WriteEntry(tx, to, to_name, file.id, 0, FileEntry(file));
   const std::string place = FilePlaceKey(file.id);
-  tx->WriteTreeRow(viewers, place, RowHash(place, PlaceOf(from->id, from_name)),
+  tx->WriteTreeRow(snapshot_set, place, RowHash(place, PlaceOf(from->id, from_name)),
                    PlaceOf(to->id, to_name));
   if (from != to) {
     tx->tree().AddFiles(from, uint64_t{0} - 1, uint64_t{0} - file.length,
@@ -355,7 +356,7 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
               uint64_t old_hash) {
   CHECK_LT(index, file->block_count);
   if (index >= kInlineBlocks) {
-    tx->WriteTreeRow(FindViewers(tx, *file), BlockKey(file->id, static_cast<uint32_t>(index)),
+    tx->WriteTreeRow(FindSnapshotSet(tx, *file), BlockKey(file->id, static_cast<uint32_t>(index)),
                      old_hash, EncodeRecord(block));
     // The file's own row may stay the same, so that UpdateFile would not mark a change.
     tx->MarkChanged();
@@ -388,8 +389,8 @@ absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64
 void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,
                       const Object& successor) {
   if (!last.object.exists()) return;
-  RetireObject(tx, {FindViewers(tx, file), file.id, file.replication, file.block_count - 1}, last,
-               successor);
+  RetireObject(tx, {FindSnapshotSet(tx, file), file.id, file.replication, file.block_count - 1},
+               last, successor);
 }
 
 void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash) {
@@ -398,7 +399,7 @@ void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_
   --file->block_count;
   file->length -= last.bytes;
   if (file->block_count >= kInlineBlocks) {
-    tx->WriteTreeRow(FindViewers(tx, *file),
+    tx->WriteTreeRow(FindSnapshotSet(tx, *file),
                      BlockKey(file->id, static_cast<uint32_t>(file->block_count)), row_hash, "");
   } else {
     file->inline_blocks.pop_back();

@@ -15,15 +15,16 @@ namespace {
 // Writes an attribute's row, or removes it if `value` is empty, and updates its inode.
 void WriteXAttr(Transaction* tx, const Resolved& at, const XAttrName& name, uint64_t old_hash,
                 std::string_view value) {
-  const Viewers viewers = at.is_file()
-                              ? tx->snapshots().ViewersOf(at.parent(), at.file->record.file)
-                              : tx->snapshots().ViewersOf(at.directory());
-  const uint64_t hash = tx->WriteTreeRow(viewers, XAttrKey(InodeOf(at), name), old_hash, value);
+  const SnapshotSet snapshot_set =
+      at.is_file() ? tx->snapshots().SnapshotSetOf(at.parent(), at.file->record.file)
+                   : tx->snapshots().SnapshotSetOf(at.directory());
+  const uint64_t hash =
+      tx->WriteTreeRow(snapshot_set, XAttrKey(InodeOf(at), name), old_hash, value);
   tx->MarkChanged();
   const auto update = [&](auto& inode) {
     if (old_hash == 0) ++inode.xattr_count;
     if (value.empty()) --inode.xattr_count;
-    if (!viewers.empty()) inode.trace.digest += hash - old_hash;
+    if (!snapshot_set.empty()) inode.trace.digest += hash - old_hash;
   };
   if (!at.is_file()) return tx->ChangeFeatures(at.directory(), update);
   FileRecord file = at.file->record.file;

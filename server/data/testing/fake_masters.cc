@@ -177,7 +177,7 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
   blocks::MasterResponse response = manager_.Respond(in, reply, net::EventLoop::Now());
   response.oldest_retained = oldest_retained_;
   if (finalized_) {
-    response.standing->finalized = response.standing->extents = true;
+    response.cluster_mode->finalized = response.cluster_mode->extents = true;
     if (std::holds_alternative<ns::BlockState>(reply.value))
       response.value = std::get<ns::BlockState>(reply.value);
   }

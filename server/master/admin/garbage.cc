@@ -29,7 +29,8 @@ bool IsKeptForOwner(const ns::Namespace& state, const blocks::DataServerRegistry
                     const ns::Object& object) {
   const blocks::StoreRole role = HealthOfVolume(servers, object.volume).role;
   if (role == blocks::StoreRole::kUnknown) return false;
-  const blocks::Authority authority({state.position(), state.standing()}, role, /*present=*/true);
+  const blocks::Authority authority({state.position(), state.cluster_mode()}, role,
+                                    /*present=*/true);
   return !authority.MayDeleteGarbage(object.stamp);
 }
 

@@ -200,7 +200,7 @@ concept WriterStep = ns::kIsOneOf<Call, ns::AddBlock, ns::Complete, ns::AbandonB
 template <typename Call>
 concept DataServerCall =
     ns::kIsOneOf<Call, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock, ns::EndBlockRecovery,
-                 ns::ForgetObjects, ns::DiscardObject, ns::SetMirrorTitle, ns::SetSettings,
+                 ns::ForgetObjects, ns::DiscardObject, ns::SetFencingToken, ns::SetSettings,
                  ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::MarkBlock,
                  ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults, ns::StoreCapture,
                  ns::ListCaptures, ns::FindCapture, ns::FindExtent>;

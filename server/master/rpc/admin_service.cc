@@ -57,7 +57,7 @@ void ReportVolume(const ns::VolumeInfo& volume, const blocks::VolumeHealth& heal
   to->set_readable(health.readable);
   to->set_writable(health.writable);
   to->set_servers(health.servers);
-  to->set_chartered(health.chartered.packed);
+  to->set_marker_position(health.marker_position.packed);
 }
 
 // Makes the response of a call whose response message has no fields.
@@ -360,7 +360,8 @@ void AdminService::MirroredRows(RpcCall& call) {
 void AdminService::HoldObjects(RpcCall& call) {
   ::jfs::jindo::HoldObjectsRequestProto in;
   if (!call.Parse(&in)) return;
-  if (in.id() == ns::kAllHolds && node_->serving() && !facts_->block_manager.standing().finalized) {
+  if (in.id() == ns::kAllHolds && node_->serving() &&
+      !facts_->block_manager.cluster_mode().finalized) {
     return call.responder.Refuse(
         rpc::IoError("Finalize the upgrade first: hdfs dfsadmin -finalizeUpgrade"));
   }

@@ -218,7 +218,7 @@ TEST_F(AdminServiceTest, TheReportHasVolumesAndFaults) {
       report().volumes(0).ShortDebugString(),
       ::testing::EndsWith(
           "number: 1 uri: \"s3://b/\" id: \"0123456789abcdef\" role: ROLE_OWNER readable: true "
-          "writable: false servers: 3 chartered: 0"));
+          "writable: false servers: 3 marker_position: 0"));
 }
 
 TEST_F(AdminServiceTest, AClaimReachesTheDataServers) {

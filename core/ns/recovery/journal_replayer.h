@@ -1,5 +1,5 @@
-#ifndef CORE_NS_RECOVERY_REPLICA_H_
-#define CORE_NS_RECOVERY_REPLICA_H_
+#ifndef CORE_NS_RECOVERY_JOURNAL_REPLAYER_H_
+#define CORE_NS_RECOVERY_JOURNAL_REPLAYER_H_
 
 #include <cstdint>
 #include <optional>
@@ -30,17 +30,17 @@ namespace jfs::ns {
 // state that it can go on with.
 //
 // Only the outbox itself differs: a replica has everything from the mirror, so it keeps none.
-class Replica {
+class JournalReplayer {
  public:
   // Reads how far the state goes. Returns DataLoss if a row cannot be decoded, and
   // FailedPrecondition if the state is not empty and was no replica, nor the state of such a
   // master, or if its indexes are stale (EnsureIndexes).
-  static absl::StatusOr<Replica> Open(const kv::View& view, PlantedBugs bugs = {});
+  static absl::StatusOr<JournalReplayer> Open(const kv::View& view, PlantedBugs bugs = {});
 
   // Begins with an empty state, which is to be loaded from a mirror: from its data table, and from
   // its journal after sequence `last`. Both may come in any order. Until FinishLoading, the state
   // cannot be used.
-  static Replica BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs = {});
+  static JournalReplayer BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs = {});
   // Adds rows of the data table, as keys and values, that are not newer than `last` of
   // BeginLoading. Skips those that the journal has changed since. DataLoss if one cannot be
   // decoded.
@@ -62,7 +62,8 @@ class Replica {
                      kv::WriteBatch* batch);
 
  private:
-  Replica(MirrorRecord record, PlantedBugs bugs) : record_(std::move(record)), bugs_(bugs) {}
+  JournalReplayer(MirrorRecord record, PlantedBugs bugs)
+      : record_(std::move(record)), bugs_(bugs) {}
 
   // One call's changes.
   struct Changes {
@@ -97,4 +98,4 @@ class Replica {
 
 }  // namespace jfs::ns
 
-#endif  // CORE_NS_RECOVERY_REPLICA_H_
+#endif  // CORE_NS_RECOVERY_JOURNAL_REPLAYER_H_

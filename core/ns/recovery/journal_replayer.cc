@@ -1,4 +1,4 @@
-#include "core/ns/recovery/replica.h"
+#include "core/ns/recovery/journal_replayer.h"
 
 #include <optional>
 #include <string>
@@ -16,12 +16,12 @@
 
 namespace jfs::ns {
 
-absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
+absl::StatusOr<JournalReplayer> JournalReplayer::Open(const kv::View& view, PlantedBugs bugs) {
   const std::string record_key = MetaKey(MetaRow::kMirror);
   JFS_ASSIGN_OR_RETURN(const std::optional<std::string> record, ReadRow(view, record_key));
   JFS_ASSIGN_OR_RETURN(IndexSummary summary, RequireSummary(view));
   if (summary.state_hash == 0) {
-    return Replica(MirrorRecord{.state = MirrorState::kOn, .whole = true}, bugs);
+    return JournalReplayer(MirrorRecord{.state = MirrorState::kOn, .whole = true}, bugs);
   }
   MirrorRecord decoded;
   if (record.has_value() && !DecodeRecord(*record, &decoded)) return CorruptRow(record_key);
@@ -33,42 +33,42 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
         "of a "
         "cluster");
   }
-  Replica replica(decoded, bugs);
-  replica.record_hash_ = RowHash(record_key, *record);
-  replica.state_hash_ = summary.state_hash;
-  replica.calls_ = CallIndex(summary.retries);
-  replica.detached_ = std::move(summary.detached);
+  JournalReplayer replayer(decoded, bugs);
+  replayer.record_hash_ = RowHash(record_key, *record);
+  replayer.state_hash_ = summary.state_hash;
+  replayer.calls_ = CallIndex(summary.retries);
+  replayer.detached_ = std::move(summary.detached);
   const std::string outbox = PrefixOf(Prefix::kOutbox);
   const auto at = view.Scan(outbox, EndOf(outbox));
   for (; at->Valid(); at->Next()) {
-    replica.own_outbox_.emplace_back(at->key(), RowHash(at->key(), at->value()));
+    replayer.own_outbox_.emplace_back(at->key(), RowHash(at->key(), at->value()));
   }
   JFS_RETURN_IF_ERROR(at->status());
-  return replica;
+  return replayer;
 }
 
-Replica Replica::BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs) {
-  Replica replica(
+JournalReplayer JournalReplayer::BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs) {
+  JournalReplayer replayer(
       MirrorRecord{
           .state = MirrorState::kOn, .mirrored = last, .last = last, .chain = chain, .whole = true},
       bugs);
-  replica.loading_ = true;
-  return replica;
+  replayer.loading_ = true;
+  return replayer;
 }
 
-void Replica::FinishLoading() {
+void JournalReplayer::FinishLoading() {
   loading_ = false;
   changed_.clear();
 }
 
-absl::Status Replica::Finish(Changes* changes) {
+absl::Status JournalReplayer::Finish(Changes* changes) {
   JFS_RETURN_IF_ERROR(changes->indexer.Finish());
   WriteHashAndSummary({state_hash_, calls_.totals(), detached_}, changes->batch);
   return absl::OkStatus();
 }
 
-absl::Status Replica::Write(const std::string& key, const std::optional<std::string>& value,
-                            Changes* changes) {
+absl::Status JournalReplayer::Write(const std::string& key, const std::optional<std::string>& value,
+                                    Changes* changes) {
   JFS_ASSIGN_OR_RETURN(const std::optional<std::string> before, ReadRow(changes->present, key));
   JFS_RETURN_IF_ERROR(changes->indexer.BeforeWrite(key, value));
   const bool is_call = key.starts_with(static_cast<char>(Prefix::kRetry));
@@ -87,8 +87,8 @@ absl::Status Replica::Write(const std::string& key, const std::optional<std::str
   return absl::OkStatus();
 }
 
-absl::Status Replica::DerivePlace(const std::string& key, const std::string& value,
-                                  Changes* changes) {
+absl::Status JournalReplayer::DerivePlace(const std::string& key, const std::string& value,
+                                          Changes* changes) {
   InodeId directory = 0;
   std::string_view name;
   if (!ParseEntryKey(key, &directory, &name)) return absl::OkStatus();
@@ -101,9 +101,9 @@ absl::Status Replica::DerivePlace(const std::string& key, const std::string& val
   return Write(place, EncodeRecord(record), changes);
 }
 
-absl::Status Replica::AddRows(const kv::View& view,
-                              std::span<const std::pair<std::string, std::string>> rows,
-                              kv::WriteBatch* batch) {
+absl::Status JournalReplayer::AddRows(const kv::View& view,
+                                      std::span<const std::pair<std::string, std::string>> rows,
+                                      kv::WriteBatch* batch) {
   CHECK(loading_);
   if (rows.empty()) return absl::OkStatus();
   Changes changes(&view, batch, &detached_);
@@ -115,8 +115,8 @@ absl::Status Replica::AddRows(const kv::View& view,
   return Finish(&changes);
 }
 
-absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, uint64_t chain,
-                            kv::WriteBatch* batch) {
+absl::Status JournalReplayer::Apply(const kv::View& view, const outbox::OutboxRow& row,
+                                    uint64_t chain, kv::WriteBatch* batch) {
   if (row.others.empty()) {
     return absl::DataLossError(absl::StrCat("the journal entry of sequence ", row.first,
                                             " has not every row of the state"));

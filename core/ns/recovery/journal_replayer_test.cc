@@ -1,4 +1,4 @@
-#include "core/ns/recovery/replica.h"
+#include "core/ns/recovery/journal_replayer.h"
 
 #include <gtest/gtest.h>
 
@@ -32,9 +32,9 @@ kv::MemoryStore::Map SharedRows(const kv::MemoryStore& store) {
 }
 
 // A master, and a replica that gets its outbox rows.
-class ReplicaTest : public testing::Test {
+class JournalReplayerTest : public testing::Test {
  protected:
-  ReplicaTest() : master_(kWhole), replica_(*Replica::Open(store_)) {}
+  JournalReplayerTest() : master_(kWhole), replayer_(*JournalReplayer::Open(store_)) {}
 
   struct Row {
     outbox::OutboxRow row;
@@ -54,11 +54,11 @@ class ReplicaTest : public testing::Test {
   }
   void Follow() {
     kv::WriteBatch batch;
-    for (const Row& next : RowsAfter(replica_.last())) {
-      ASSERT_EQ(replica_.Apply(store_, next.row, next.chain, &batch), absl::OkStatus());
+    for (const Row& next : RowsAfter(replayer_.last())) {
+      ASSERT_EQ(replayer_.Apply(store_, next.row, next.chain, &batch), absl::OkStatus());
     }
     ASSERT_TRUE(store_.Write(batch).ok());
-    EXPECT_EQ(replica_.last(), master_.ns().position().sequence());
+    EXPECT_EQ(replayer_.last(), master_.ns().position().sequence());
   }
   std::string Findings() const {
     std::string all;
@@ -69,10 +69,10 @@ class ReplicaTest : public testing::Test {
 
   TestWorld master_;
   kv::MemoryStore store_;
-  Replica replica_;
+  JournalReplayer replayer_;
 };
 
-TEST_F(ReplicaTest, IsTheSameStateAfterEveryRow) {
+TEST_F(JournalReplayerTest, IsTheSameStateAfterEveryRow) {
   Random random(1);
   SetLimits limits;
   limits.retry_cache_millis = 60'000;
@@ -87,10 +87,10 @@ TEST_F(ReplicaTest, IsTheSameStateAfterEveryRow) {
     for (size_t i = 0; i < replies.size(); ++i) {
       Note(batch.commands[i].operation, replies[i], &known);
     }
-    if (random.Chance(1, 4)) master_.Run(MirrorProgress{replica_.last()});
+    if (random.Chance(1, 4)) master_.Run(MirrorProgress{replayer_.last()});
     if (random.Chance(1, 3)) continue;
     Follow();
-    if (random.Chance(1, 5)) replica_ = *Replica::Open(store_);
+    if (random.Chance(1, 5)) replayer_ = *JournalReplayer::Open(store_);
     ASSERT_EQ(SharedRows(store_), SharedRows(master_.store()));
     remembered += master_.ns().retry_cache().rows;
     if (step % 20 == 0) {
@@ -100,7 +100,7 @@ TEST_F(ReplicaTest, IsTheSameStateAfterEveryRow) {
   EXPECT_GT(remembered, 1000u) << "the commands remember nothing";
 }
 
-TEST_F(ReplicaTest, AnotherMasterGoesOnWithIt) {
+TEST_F(JournalReplayerTest, AnotherMasterGoesOnWithIt) {
   const CallId call{"client", 7};
   const Reply made = master_.Run(Mkdirs{"/d"}, Superuser(), call);
   const Reply stamps = master_.Run(ReserveStamps{100});
@@ -117,17 +117,17 @@ TEST_F(ReplicaTest, AnotherMasterGoesOnWithIt) {
 }
 
 // A master that has led has rows of its own outbox.
-TEST_F(ReplicaTest, TheMasterOfYesterdayFollowsTheOneOfToday) {
+TEST_F(JournalReplayerTest, TheMasterOfYesterdayFollowsTheOneOfToday) {
   master_.Make("/a/ /b/");
   store_ = kv::MemoryStore(master_.store().contents());
-  replica_ = *Replica::Open(store_);
+  replayer_ = *JournalReplayer::Open(store_);
   master_.Make("/c/");
   Follow();
   EXPECT_EQ(SharedRows(store_), SharedRows(master_.store()));
   EXPECT_EQ(Findings(), "");
 }
 
-TEST_F(ReplicaTest, TheJournalCannotBeGivenUp) {
+TEST_F(JournalReplayerTest, TheJournalCannotBeGivenUp) {
   for (const Operation& operation : {Operation(DisableMirror{}), Operation(BeginBackfill{})}) {
     EXPECT_EQ(master_.Run(operation).code, Code::kNotSupportedYet);
   }
@@ -136,13 +136,13 @@ TEST_F(ReplicaTest, TheJournalCannotBeGivenUp) {
   EXPECT_EQ(Findings(), "");
 }
 
-TEST_F(ReplicaTest, WhatDoesNotFollowChangesNothing) {
+TEST_F(JournalReplayerTest, WhatDoesNotFollowChangesNothing) {
   master_.Make("/a/ /b/");
   const std::vector<Row> rows = RowsAfter(0);
   ASSERT_EQ(rows.size(), 4u);
   kv::WriteBatch batch;
   const auto apply = [&](const outbox::OutboxRow& row) {
-    return replica_.Apply(store_, row, rows[0].chain, &batch);
+    return replayer_.Apply(store_, row, rows[0].chain, &batch);
   };
   EXPECT_TRUE(absl::IsDataLoss(apply(rows[1].row)));
   outbox::OutboxRow of_a_mirror = rows[0].row;
@@ -153,7 +153,7 @@ TEST_F(ReplicaTest, WhatDoesNotFollowChangesNothing) {
   EXPECT_TRUE(absl::IsDataLoss(apply(rows[0].row)));
 
   const TestWorld other(SetMirror{.on = true});
-  EXPECT_TRUE(absl::IsFailedPrecondition(Replica::Open(other.store()).status()));
+  EXPECT_TRUE(absl::IsFailedPrecondition(JournalReplayer::Open(other.store()).status()));
 }
 
 }  // namespace

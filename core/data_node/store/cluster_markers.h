@@ -1,5 +1,5 @@
-#ifndef CORE_DATA_NODE_STORE_CHARTER_BOARD_H_
-#define CORE_DATA_NODE_STORE_CHARTER_BOARD_H_
+#ifndef CORE_DATA_NODE_STORE_CLUSTER_MARKERS_H_
+#define CORE_DATA_NODE_STORE_CLUSTER_MARKERS_H_
 
 #include <optional>
 #include <string>
@@ -16,26 +16,26 @@ namespace jfs::blocks {
 
 // The charters of the clusters that use a volume. Errors are those of ObjectStore. One thread at a
 // time.
-class CharterBoard {
+class ClusterMarkers {
  public:
   // `folder` ends with a slash. `store` must outlive this object.
-  CharterBoard(ObjectStore* store, std::string folder)
+  ClusterMarkers(ObjectStore* store, std::string folder)
       : store_(store), folder_(std::move(folder)) {}
 
-  absl::StatusOr<std::vector<PostedCharter>> Read() const;
+  absl::StatusOr<std::vector<StoredClusterMarker>> Read() const;
   // Replaces the earlier charters of its author. It makes no request if the terms are those of the
   // last call. `owners` is their number so far, because a new owner clears the board.
-  absl::Status Post(const PostedCharter& charter, size_t owners);
+  absl::Status Post(const StoredClusterMarker& cluster_marker, size_t owners);
   // One that stays does no harm: it is outdated, or makes a later owner keep objects longer.
-  void Remove(const std::vector<PostedCharter>& charters) const;
+  void Remove(const std::vector<StoredClusterMarker>& cluster_markers) const;
 
  private:
   ObjectStore* const store_;
   const std::string folder_;
-  std::optional<PostedCharter> posted_;
+  std::optional<StoredClusterMarker> posted_;
   size_t owners_ = 0;
 };
 
 }  // namespace jfs::blocks
 
-#endif  // CORE_DATA_NODE_STORE_CHARTER_BOARD_H_
+#endif  // CORE_DATA_NODE_STORE_CLUSTER_MARKERS_H_
