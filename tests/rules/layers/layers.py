@@ -1,5 +1,6 @@
 """Checks #include lines and the deps of BUILD.bazel files against the table in layers.txt."""
 
+import collections
 import fnmatch
 import re
 
@@ -8,6 +9,7 @@ import build_files
 SOURCE_SUFFIXES = (".cc", ".h")
 # Attributes that make a rule depend on others. Visibility has the opposite direction.
 DEPENDENCY_ATTRIBUTES = ("srcs", "hdrs", "deps", "data", "implementation_deps", "textual_hdrs")
+MOST_FILES_IN_A_FOLDER = 45
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 
 
@@ -180,11 +182,23 @@ def check_circles(table, files):
     ]
 
 
+def check_sizes(files):
+    """Returns the folders with too many sources and headers. Tests do not count."""
+    counts = collections.Counter(
+        path.rpartition("/")[0] for path in files if path.endswith(SOURCE_SUFFIXES) and not build_files.is_test(path)
+    )
+    return [
+        f"{folder}: {count} files, and the limit is {MOST_FILES_IN_A_FOLDER}. Divide it by subject."
+        for folder, count in sorted(counts.items())
+        if count > MOST_FILES_IN_A_FOLDER
+    ]
+
+
 def check_tree(table, files):
     """Returns all violations in a repository, given as path -> text."""
     own_folders = {path.split("/")[0] for path in files} | {f.split("/")[0] for f in table.may_include}
     builds = {path: text for path, text in files.items() if path.rpartition("/")[2] == "BUILD.bazel"}
-    found = check_circles(table, files)
+    found = check_sizes(files) + check_circles(table, files)
     for path, text in sorted(files.items()):
         if path.endswith(SOURCE_SUFFIXES):
             found += check_source(table, path, text, own_folders, files, build_files.is_test(path))

@@ -137,6 +137,13 @@ class PlantedTest(unittest.TestCase):
         files["core/ns/c.h"] = ""
         self.assertEqual(layers.check_tree(read_table(), files), [])
 
+    def test_a_full_folder(self):
+        files = {f"core/kv/a{number}.h": "" for number in range(45)} | {"core/kv/a_test.cc": "", "core/kv/x/a.h": ""}
+        self.assertEqual(layers.check_tree(read_table(), files), [])
+        files["core/kv/b.cc"] = ""
+        found = layers.check_tree(read_table(), files)
+        self.assertEqual(found, ["core/kv: 46 files, and the limit is 45. Divide it by subject."])
+
     def test_the_model_sees_only_data_of_the_namespace(self):
         self.assert_refused("sim/model/a.cc", '#include "core/ns/tree/state.h"\n', "only api/reply.h, api/request.h of core/ns")
         self.assert_allowed("sim/model/a.cc", '#include "core/ns/api/request.h"\n')
