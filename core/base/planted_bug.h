@@ -41,13 +41,10 @@ namespace jfs {
   X(kN01RenameCycle, "rename does not check whether the target is below the source")              \
   X(kN02RetryAppliedTwice, "a retried call is executed again")                                    \
   X(kN03RenameMiscounts, "a rename that replaces a target leaves wrong counts")                   \
-  X(kN07RestNotGivenBack, "the last block of a completed file still counts as a full one")        \
   X(kN11VerdictTrusted, "a decision about one lease takes a file away from another")              \
   X(kN12RenewAfterProposal, "a lease is renewed while its release is under way")                  \
   X(kN13LeasesNotBegun, "a new leader does not treat all leases as just renewed")                 \
   X(kN17ConcatOrder, "concat joins its sources in reverse order")                                 \
-  X(kN19AclMaskIgnored, "a named ACL entry is applied without the mask")                          \
-  X(kN20AclFallsThrough, "others decide after an ACL entry has refused")                          \
   X(kN21UnmaskedIgnored, "below a default ACL a directory gets the mode after the umask")         \
   X(kN40SnapshotLosesObject, "an object becomes garbage although a snapshot has it")              \
   X(kN41MoveLeavesSnapshots, "a moved inode forgets the snapshots of its old place")              \
@@ -80,9 +77,7 @@ namespace jfs {
   X(kD19DeadNotUsed, "the search for orphans does not know of dead objects")                      \
   X(kD21CutBytesComeBack, "truncated bytes come back after an append")                            \
   X(kD22ConcatBuriesBlocks, "objects that a concat has moved are deleted")                        \
-  X(kD24ReplacedObjectStays, "an object that an append replaces is never deleted")                \
   X(kD25FirstPageOfUsed, "the search for orphans reads only one page")                            \
-  X(kD26RecoveryKeepsOldLength, "a recovery cuts a block to the masters' length")                 \
   X(kD28FailureDropsCopy, "a block that cannot be stored loses its copy")                         \
   X(kD30RestartedReplicaWins, "a recovery takes a restarted replica without asking the others")   \
   X(kD31AppendKeepsStamp, "an append keeps the generation stamp, so old replicas look new")       \
@@ -90,7 +85,6 @@ namespace jfs {
   X(kD33HoldIgnored, "objects that a backup needs are deleted")                                   \
   X(kD34OnlyFirstLineageDeletes, "a restored cluster never deletes anything")                     \
   X(kD37GuestDeletesOlder, "a restored cluster deletes objects that it does not own")             \
-  X(kD39LengthWithoutReplica, "a restarted server without a replica gives a length")              \
   X(kD40RestartedReplicaVisible, "a replica that was found at a start gives its length")          \
   X(kD41NextServerBlamed, "a pipeline always blames the second server")                           \
   X(kD42RecoveryAwaitsDead, "a recovery waits for a dead server although another suffices")       \

@@ -58,7 +58,7 @@ std::vector<FaultKind> FaultsThatExpose(std::string_view name) {
       {"D07 D10", {F::kDataServerCrash, F::kNetReset}},
       {"D08", {F::kDataServerCrash}},
       {"D13", {F::kStoreOutage, F::kStoreLate, F::kStoreLost}},
-      {"D30 D39 D40", {F::kDataServerCrash, F::kDataServerAbsent}},
+      {"D30 D40", {F::kDataServerCrash, F::kDataServerAbsent}},
       {"D32", {F::kEmptyMasters}},
       {"D33 D37 D47", {F::kSecondCluster}},
       {"D34", {F::kSecondCluster, F::kLastDisk}},

@@ -90,8 +90,7 @@ absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block
                  context.replicas->FindFinalLength(block, generation_stamp, &final_stamp)) {
     JFS_RETURN_IF_ERROR(CheckKnownWriter(context, block, final_stamp, generation_stamp));
     return *length;
-  } else if (context.replicas->KnowsHistory(generation_stamp) ||
-             bugs.Has(PlantedBug::kD39LengthWithoutReplica)) {
+  } else if (context.replicas->KnowsHistory(generation_stamp)) {
     // The writer has not come here yet.
     if (known_bytes > 0) return known_bytes;
     return absl::NotFoundError(Concat("Block ", block, " is not here"));

@@ -47,18 +47,6 @@ Object WithoutExtentsAfter(Object object, uint64_t bytes) {
   return object;
 }
 
-// Returns whether the caller may write to the file. Two planted bugs change the result for a file
-// with an ACL, whose group bits are the mask.
-bool MayWrite(const State& state, const Caller& caller, Attributes inode) {
-  if (caller.bypasses_permissions()) return true;
-  if (!inode.acl.empty()) {
-    if (state.bugs.Has(PlantedBug::kN19AclMaskIgnored)) inode.mode |= 0070;
-    const bool others = (inode.mode & 0002) != 0;
-    if (others && state.bugs.Has(PlantedBug::kN20AclFallsThrough)) return true;
-  }
-  return Allows(caller, inode, Access::kWrite);
-}
-
 }  // namespace
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Append& op) {
@@ -68,7 +56,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
   if (found.is_directory()) return Refuse(Code::kAppendToDirectory, {found.path.text()});
   if (!found.is_file())
     return Refuse(Code::kAppendNotFound, {found.path.text(), call.caller.address});
-  if (!MayWrite(tx->state(), call.caller, found.attributes()))
+  if (!call.caller.bypasses_permissions() &&
+      !Allows(call.caller, found.attributes(), Access::kWrite))
     return PermissionDenied(call.caller, Access::kWrite, found.path.text(), found.attributes());
   FileStatus crypto;
   if (EnforcesZones(tx->state()))

@@ -64,9 +64,7 @@ bool Continues(const Object& object, const FileRecord& file, const Block& last) 
 // Gives the last block a new last extent, and all bytes of it. The extents that it covers die.
 void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBlock* last) {
   Object object = last->block.object.ExtendedBy(tail);
-  if (!tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays)) {
-    RetireLastObject(tx, *file, last->block, object);
-  }
+  RetireLastObject(tx, *file, last->block, object);
   // The recovery of a block from an earlier cluster can bring bytes that a later writer has
   // appended there, in place of lost ones.
   const bool salvaged = file->recovering && !IsOwnStamp(tx, last->block.generation_stamp);
@@ -207,9 +205,6 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
   if (op.object.exists()) {
     PutObject(tx, &file, op.object, &last);
     if (!file.writer.empty()) file.truncated_block_bytes.reset();
-    if (tx->state().bugs.Has(PlantedBug::kD26RecoveryKeepsOldLength)) {
-      file.truncated_block_bytes = file.open_block_bytes;
-    }
   } else if (const std::string others = WithoutServer(file.writer, op.server);
              !others.empty() && others != file.writer) {
     file.writer = others;

@@ -273,8 +273,7 @@ void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const
                    EntryKey(parent->id, name), old.hash, EncodeRecord(entry));
   const uint64_t bytes = file.length - old.record.file.length;
   const bool closing = old.record.file.open && !file.open;
-  uint64_t space = Space(file) - Space(old.record.file);
-  if (closing && tx->state().bugs.Has(PlantedBug::kN07RestNotGivenBack)) space = 0;
+  const uint64_t space = Space(file) - Space(old.record.file);
   if (bytes != 0 || space != 0) {
     tx->tree().AddFiles(parent, 0, bytes, space);
     tx->Touch(parent);

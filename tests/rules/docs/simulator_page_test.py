@@ -77,6 +77,11 @@ class SimulatorPageTest(unittest.TestCase):
         listed = names_on_page(read("docs/internals/simulator/planted-bugs.md"), "The list")
         self.assertEqual(listed, set(re.findall(r"X\(k([A-Z]\d\d)", read("core/base/planted_bug.h"))))
 
+    def test_there_are_at_most_100_planted_bugs(self):
+        count = read("core/base/planted_bug.h").count("  X(k")
+        self.assertGreater(count, 0)
+        self.assertLessEqual(count, 100, "remove the switch that proves least (planted-bugs.md)")
+
     def test_all_names_in_the_sources_are_found(self):
         """If a pattern no longer fits the sources, a name can be missing on both sides."""
         self.assertIn("election-safety", names_in_sources("Oracles"))
