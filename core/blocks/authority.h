@@ -10,23 +10,34 @@
 #include "core/blocks/ownership.h"
 #include "core/ns/api/reply.h"
 
-// What may be destroyed on the word of a state. Garbage collection, the orphan search, block
-// recovery, the cleanup of replicas and the retention of the mirror all ask here
-// (docs/internals/decisions/0029-authority.md).
+// Decides whether a data server may delete an object or a replica, given a master's response and
+// the store's owner marker. Garbage collection, the orphan search, block recovery, replica cleanup
+// and the mirror's retention all use it.
+//
+// A response alone is not enough, because metadata can be copied: after a restore, a recovery or a
+// clone, several clusters have the same id and block store, and each may need data that another has
+// deleted. So a cluster deletes nothing unless it is live and its masters were not rolled back.
+// Then the owner of the store may delete any garbage, and a guest only what it wrote itself.
+//
+// A stamp is a block's generation stamp, or the number in an object's name. Each cluster allocates
+// stamps in increasing order from its own random start, so a stamp tells which cluster wrote the
+// data. See docs/internals/decisions/0029-authority.md for the alternatives.
 namespace jfs::blocks {
 
-// Returns whether `later` was handed out after `earlier`, or is the same, by one cluster.
+// Returns whether one cluster allocated both stamps, and `later` is not before `earlier`.
 bool FollowsInSameCluster(uint64_t later, uint64_t earlier);
 
-// A state as a witness remembers it.
+// How far a cluster had progressed when a data server saw it, or recorded it in the block store.
+// Used to detect a rollback of the masters.
 struct ObservedPosition {
   ns::Position position;
-  uint64_t last_stamp = 0;  // 0: the state is past, or not finalized
+  uint64_t last_stamp = 0;  // 0 for a clone or a recovery, and before an upgrade is finalized
   friend auto operator<=>(const ObservedPosition&, const ObservedPosition&) = default;
 };
 
-// The state that has given an answer. Several clusters can have one id, and take turns at one
-// address.
+// Describes the metadata from which a master has responded. Responses from one address can come
+// from different clusters, so a deletion must use the MasterState of the response that it is based
+// on.
 struct MasterState {
   ns::Position position = ns::Position::Of(1, 0);
   ns::ClusterMode cluster_mode = {};
@@ -35,62 +46,70 @@ struct MasterState {
 
   Owner cluster() const { return {cluster_mode.branch, position.lineage()}; }
   ObservedPosition observed_position() const;
-  // Returns whether the cluster changes the store without being asked by an operator.
+  // Returns whether the cluster runs background work on the store: it is neither superseded, nor a
+  // clone, nor an unfinished recovery.
   bool acts() const;
-  // Returns whether that cluster has handed out a generation stamp or an object's stamp, by now.
+  // Returns whether this cluster allocated the stamp, possibly after this response.
   bool Owns(uint64_t stamp) const;
-  // Returns whether a recovery would not know the block of this replica, and so not look for its
-  // object. Only the replica can then bring its bytes to lost+found.
+  // Returns whether the mirror has not recorded the replica's block yet. A cluster that is
+  // recovered from the mirror would not look for the block's object, so the replica must stay for
+  // lost+found.
   bool MirrorLacks(uint64_t replica_stamp) const {
     return replica_stamp > mirrored_stamp && Owns(replica_stamp);
   }
-  // Returns whether a replica belongs to the writer that has a block with `block_stamp`, or to a
-  // later one. The stamps of a cluster beside this one say nothing about that.
+  // Returns whether a replica is not stale: it was written under `block_stamp`, or under a later
+  // stamp of the same or of this cluster. A higher stamp of an unrelated cluster does not count.
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
-  // Returns whether a replica begins with the bytes of a capture. REQUIRES: this state has given
-  // the capture after the replica was looked at.
+  // Returns whether a replica has the bytes that a snapshot captured of an open file. REQUIRES:
+  // `capture` is from this response, which was requested after `replica` was read.
   bool HasCapture(const OpenBlock& replica, const ns::Capture& capture) const;
 };
 
-// Returns whether the state `now`, which has these gaps, may be `seen` or have come from it. If it
-// was read later and does not, the masters' disks were rolled back.
+// Returns whether `now` can be `seen` or a later state of the same history. `gaps` are the stamps
+// that the leaders of `now` have skipped. If `now` was read after `seen`, false means that the
+// masters' disks were rolled back.
 bool DescendsFrom(const ObservedPosition& seen, const ObservedPosition& now,
                   std::span<const ns::StampGap> gaps);
 
-// What becomes of a replica that no writer uses.
+// What to do with a replica that has no writer.
 struct Disposal {
   enum class Action : uint8_t {
     kKeep,
-    kRemove,      // the block has all its acknowledged bytes, or they were deleted
-    kQuarantine,  // it may have acknowledged bytes that no file has, and nobody has deleted
+    kRemove,      // its acknowledged bytes are in the block store, or were deleted
+    kQuarantine,  // move it to lost+found: it may have acknowledged bytes that no file has
   };
   Action action = Action::kKeep;
-  // The block is open in a state that can come back, so the replica is stored first.
+  // Upload the replica first: the block is still open in a backup or in the mirror, and a cluster
+  // that starts from there needs its bytes.
   bool preserve = false;
   friend bool operator==(const Disposal&, const Disposal&) = default;
 };
 
-// The weight of one answer, in one volume. The default allows nothing.
+// The deletions that one response permits in one volume. A default Authority permits none.
 class Authority {
  public:
   Authority() = default;
-  // `role` is what the store says of the source's cluster. `present`: the store has been asked, and
-  // no witness has seen a later state of that cluster.
+  // `role` is the cluster's role according to the volume's owner markers. `present`: the markers in
+  // the store were read, and nothing indicates a rollback of the masters.
   Authority(const MasterState& master_state, StoreRole role, bool present, PlantedBugs bugs = {});
 
   const MasterState& master_state() const { return master_state_; }
-  // Returns the role by which objects are deleted: kUnknown unless the answer can be believed.
+  // Returns the role that governs deletions: kUnknown unless the cluster is live and `present`.
   StoreRole role() const { return believed_ ? role_ : StoreRole::kUnknown; }
 
-  // For the earlier moments in a mirror whose fence the source has.
+  // Whether the mirror's history beyond the retention may be deleted. REQUIRES: the cluster holds
+  // the mirror's fence.
   bool MayExpireHistory() const { return believed_; }
-  // For an object that the source lists as garbage.
+  // Whether an object may be deleted that the master lists as garbage.
   bool MayDeleteGarbage(uint64_t stamp) const;
-  // For an object that the source does not know. Own stamps from `before_stamp` on are too new.
+  // Whether an object may be deleted that the master does not know. This cluster's objects with
+  // stamps from `before_stamp` on may still be being written.
   bool MayDeleteOrphan(uint64_t stamp, uint64_t before_stamp) const;
-  // For a replica with this generation stamp, whose bytes the source has or does not need.
+  // Whether a replica with this generation stamp may be removed, given that the master has recorded
+  // its bytes as stored or no longer needs them.
   bool MayRemoveReplica(uint64_t stamp) const;
-  // `known` is the answer. `needs_room`: a new writer of the block is to replace the replica.
+  // `known` is the master's state of the block. `needs_room`: a new writer of the block is about to
+  // replace the replica, so it cannot stay in place.
   Disposal Dispose(const OpenBlock& replica, const ns::BlockState& known, bool needs_room) const;
 
  private:

@@ -10,9 +10,14 @@
 
 #include "core/ns/api/reply.h"
 
-// Which cluster owns a volume, and how that passes on. After a restore, several clusters can use
-// one volume, and each needs objects that the others have given up. The store itself names the
-// owner, in a sequence of markers of which the last one counts (docs/internals/formats/objects.md).
+// Determines which cluster owns a volume, and how ownership passes to a successor.
+//
+// After a restore, several clusters can use one volume, and each needs objects that the others
+// consider garbage. The volume is all that they share, so it records their rights in two kinds of
+// small objects (docs/internals/formats/objects.md):
+// - Owner markers are numbered, and the last one names the owner.
+// - A cluster marker, one for each cluster, identifies that cluster's mirror and says how long its
+//   backups and its mirror's retention need the existing objects.
 namespace jfs::blocks {
 
 // Returns the id of the cluster whose first volume has this id. It is never 0, and a restored,
@@ -23,21 +28,22 @@ inline uint64_t TagOf(std::string_view volume_id) { return ClusterOf(volume_id);
 // Returns the id as clients and operators see it: "CID-" and 16 hexadecimal digits.
 std::string ClusterName(uint64_t cluster);
 
-// One of the clusters that have the same id.
+// Identifies one of the clusters that share an id. Each restore, rescue and recovery picks a new
+// random branch, and increases the lineage.
 struct Owner {
   uint64_t branch = 0;  // see ns::VolumeInfo
   uint16_t lineage = 1;
   friend bool operator==(const Owner&, const Owner&) = default;
 };
 
-// Returns the lineage of the cluster that has handed out a stamp.
+// Returns the lineage of the cluster that allocated a stamp.
 uint16_t LineageOf(uint64_t stamp);
 
 inline constexpr size_t kOwnerMarkerBytes = 64;
 std::string EncodeOwnerMarker(const Owner& owner);
 std::optional<Owner> DecodeOwnerMarker(std::string_view bytes);
 
-// What a cluster is to a volume. The numbers are in heartbeats.
+// A cluster's role in a volume. The values are sent in heartbeats.
 enum class StoreRole : uint8_t {
   kUnknown = 0,     // the markers could not be read yet: it deletes nothing
   kOwner = 1,       // it deletes all its garbage
@@ -52,7 +58,8 @@ const char* RoleName(StoreRole role);
 // recovery kept the branch, whose highest lineage is the owner. REQUIRES: `owners` is not empty.
 StoreRole RoleOf(const Owner& self, std::span<const Owner> owners);
 
-// A charter in the store. All of it is in the object's name, so one listing reads them all.
+// A cluster marker with its author. All fields are in the object's name, so one listing reads all
+// markers of a volume.
 struct StoredClusterMarker {
   Owner author;
   uint64_t version = 0;
@@ -61,16 +68,18 @@ struct StoredClusterMarker {
 };
 std::string ClusterMarkerName(const StoredClusterMarker& cluster_marker);
 std::optional<StoredClusterMarker> ParseClusterMarkerName(std::string_view name);
-// Returns the newest charter of a branch, or null.
+// Returns the newest cluster marker of a branch, or null.
 const StoredClusterMarker* FindClusterMarker(std::span<const StoredClusterMarker> cluster_markers,
                                              uint64_t branch);
 
-// Returns whether a guest whose recovery ended with the title `fenced` has thereby fenced off the
-// owner, and so takes over without an operator.
+// Returns whether a guest becomes the owner without an operator's claim. It does if it was
+// recovered from the owner's mirror and has fenced the owner out of it. `fenced` is the token with
+// which the guest claimed that mirror.
 bool Inherits(const ns::FencingToken& fenced, const Owner& owner,
               std::span<const StoredClusterMarker> cluster_markers);
-// Returns for how long `self` must keep all present objects when it takes over. No clock is asked,
-// so the time since a charter was posted does not count.
+// Returns how long `self` must keep all existing objects when it becomes the owner: the longest
+// hold or retention of any other cluster. Time since a marker was written is not subtracted, so the
+// result depends on no clock.
 uint64_t PromisedSeconds(const Owner& self, const ns::FencingToken& fenced,
                          std::span<const StoredClusterMarker> cluster_markers);
 

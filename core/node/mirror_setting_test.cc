@@ -57,7 +57,7 @@ TEST(MirrorAgreementTest, OnlyThatThereIsNothingToDoCanBeDecidedWithoutAMaster) 
     EXPECT_FALSE(agreement.Check(later - 1, /*may_miss_one=*/true).agreed) << "too early";
     EXPECT_EQ(agreement.Check(later, /*may_miss_one=*/true).agreed, !upload);
     EXPECT_FALSE(agreement.Check(later + 10 * kSecond - 1, /*may_miss_one=*/false).agreed)
-        << "what came out of a mirror takes the word of all";
+        << "what came out of a mirror needs the consent of all";
   }
 }
 

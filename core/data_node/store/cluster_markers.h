@@ -14,7 +14,7 @@
 
 namespace jfs::blocks {
 
-// The charters of the clusters that use a volume. Errors are those of ObjectStore. One thread at a
+// The markers of the clusters that use a volume. Errors are those of ObjectStore. One thread at a
 // time.
 class ClusterMarkers {
  public:
@@ -23,8 +23,8 @@ class ClusterMarkers {
       : store_(store), folder_(std::move(folder)) {}
 
   absl::StatusOr<std::vector<StoredClusterMarker>> Read() const;
-  // Replaces the earlier charters of its author. It makes no request if the terms are those of the
-  // last call. `owners` is their number so far, because a new owner clears the board.
+  // Replaces the earlier markers of its author. It makes no request if the terms are those of the
+  // last call. `owners` is their number so far, because a new owner deletes the markers.
   absl::Status Post(const StoredClusterMarker& cluster_marker, size_t owners);
   // One that stays does no harm: it is outdated, or makes a later owner keep objects longer.
   void Remove(const std::vector<StoredClusterMarker>& cluster_markers) const;

@@ -120,7 +120,7 @@ absl::Status Volume::TakeOver(const MasterState& master_state, const ns::VolumeL
     JFS_RETURN_IF_ERROR(masters_->AskOf<std::monostate>(self, hold).status());
   }
   promised_ = attempt;
-  // The charter comes first, so that no promise is lost if this cluster is lost in between.
+  // The cluster marker comes first, so that no promise is lost if this cluster is lost in between.
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList now,
                        masters_->AskOf<ns::VolumeList>(self, ns::ListVolumes{}));
   JFS_RETURN_IF_ERROR(
@@ -182,7 +182,7 @@ void Volume::Follow(const MasterState& master_state, const ns::VolumeList& list,
   if (role == StoreRole::kSuperseded)
     return masters_->Tell(ns::Supersede{list.epoch}).IgnoreError();
   ProbeWrites();
-  // A copy of the masters would replace the charter of its original.
+  // A copy of the masters would replace the cluster marker of its original.
   if (in_doubt) return;
   // A recovery before kAuthorityRules has kept the branch. This tells the cluster before it.
   if (owners_.back().branch == self.branch && owners_.back() != self && status().writable) {

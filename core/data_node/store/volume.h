@@ -59,7 +59,7 @@ class Volume {
   // Checks that the store works, and reads the owner markers. One thread at a time may call these.
   void Refresh();
   // Finds the cluster's role. Unless `in_doubt`, it inherits the volume if the cluster may, and
-  // posts its charter. `list` is the answer of `master_state`.
+  // writes its cluster marker. `list` is the answer of `master_state`.
   void Follow(const MasterState& master_state, const ns::VolumeList& list, bool in_doubt);
   // Returns what the markers say of any cluster, as of the last Refresh.
   StoreRole RoleByMarkers(const Owner& cluster) const { return RoleOf(cluster, owners_); }

@@ -59,7 +59,7 @@ absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
              volume.uri, " ", config.uri));
 }
 
-// The standing in an answer can be later than its position, unlike the list.
+// The cluster mode in a response can be later than its position, unlike the list.
 ObservedPosition ObservedPositionOf(MasterState master_state, const ns::VolumeList& list) {
   master_state.cluster_mode.last_stamp = list.last_stamp;
   return master_state.observed_position();
@@ -238,7 +238,7 @@ void Volumes::NoteSource(const MasterState& master_state, const ns::VolumeList& 
   const Owner owner = master_state.cluster();
   const bool past = master_state.cluster_mode.kind == ns::ClusterMode::Kind::kPast;
   const ObservedPosition now = ObservedPositionOf(master_state, list);
-  // A sighting that the masters contradict is kept, also if it is the older one.
+  // An observed position that the masters contradict is kept, also if it is the older one.
   std::optional<ObservedPosition> contradicted;
   const auto compare = [&](const ObservedPosition& one) {
     if (!DescendsFrom(one, now, list.gaps))

@@ -41,7 +41,7 @@ class Volumes {
   // leader that has lost the store is told so.
   enum class Rank : uint8_t { kOther, kGuest, kOwner };
   absl::StatusOr<Rank> Examine(Masters* leader);
-  // Returns what may be destroyed in a volume on the word of `master_state`, as of the last
+  // Returns the deletions that a response with `master_state` permits in a volume, as of the last
   // Refresh.
   Authority AuthorityOf(const MasterState& master_state, uint32_t volume) const;
 

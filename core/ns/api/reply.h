@@ -192,14 +192,15 @@ struct VolumeInfo {
   uint64_t origin = 0;  // the branch that created the volume
   friend bool operator==(const VolumeInfo&, const VolumeInfo&) = default;
 };
-// What a cluster tells its successors, through the block store.
+// What a cluster records in the block store for a later owner (core/blocks/ownership.h).
 struct ClusterMarker {
   FencingToken mirror;  // whoever fences it off there inherits the store
   // For how much longer backups and retained moments need the objects that exist now.
   uint64_t hold_seconds = 0, retention_seconds = 0;
   friend bool operator==(const ClusterMarker&, const ClusterMarker&) = default;
 };
-// How far a state may be believed. It accompanies every answer to a data server.
+// Whether the responding cluster is live, and so may have data deleted (core/blocks/authority.h).
+// It is part of every response to a data server.
 struct ClusterMode {
   enum class Kind : uint8_t {
     kLive = 0,
@@ -235,7 +236,7 @@ struct VolumeList {
   std::vector<Name> names;
   // The rest is encoded only for data servers.
   ClusterMarker cluster_marker = {};
-  uint64_t marker_version = 0;      // rises when the charter changes, and also otherwise
+  uint64_t marker_version = 0;      // rises at least whenever the cluster marker changes
   FencingToken fenced = {};         // as in AuthorityRecord
   uint64_t epoch = 0;               // likewise
   std::vector<StampGap> gaps = {};  // likewise

@@ -406,7 +406,7 @@ inline constexpr uint64_t kExactRules = 1;
 // reach, and the leader releases large leases and checks large subtrees in slices.
 inline constexpr uint64_t kIsolationRules = 2;
 // A recovery begins a branch, holds last by log time, and the leader replicates the settings and
-// the title to the mirror (docs/internals/decisions/0029-authority.md).
+// the mirror's fencing token (docs/internals/decisions/0029-authority.md).
 inline constexpr uint64_t kAuthorityRules = 3;
 // Data servers store what an append adds as an extent, report the checksums of a block, and sync
 // replicas through a journal (docs/internals/decisions/0031-extents.md).
@@ -519,10 +519,10 @@ struct FinishRecovery {
   std::string reason;
 };
 
-// Says that a cluster has held the fence of a mirror. Of two titles for one place, the one with the
-// higher revision has fenced the other off.
+// Proves that a cluster has held the fence of a mirror. Of two tokens for the same `place`, the one
+// with the higher revision has fenced out the other.
 struct FencingToken {
-  uint64_t place = 0;     // differs between a mirror and its copy; 0: no title
+  uint64_t place = 0;     // differs between a mirror and its copy; 0: no token
   uint64_t revision = 0;  // of the fence
   friend bool operator==(const FencingToken&, const FencingToken&) = default;
 };

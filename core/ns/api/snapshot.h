@@ -7,13 +7,18 @@
 
 namespace jfs::ns {
 
-// The value types of HDFS's snapshots (docs/internals/decisions/0032-snapshots.md). They have
-// nothing to do with Raft's snapshots.
+// The value types of HDFS snapshots, which are unrelated to Raft snapshots.
+//
+// Creating a snapshot copies nothing. Before a row is changed or deleted, its old value is saved
+// together with the set of snapshots that can still read it, and it is dropped when the last of
+// them is deleted. See docs/internals/decisions/0032-snapshots.md for the alternatives.
 
-// Counts the snapshots of a cluster from 1. Clients see it reduced by one. 0 is the live tree.
+// Numbers the snapshots of a cluster in order of creation, from 1. 0 is the live tree. Clients see
+// the id minus one.
 using SnapshotId = uint64_t;
 
-// The snapshots of one directory with ids in [first, last], as far as they still exist.
+// The snapshots of one snapshottable directory with ids in [first, last]. Some may have been
+// deleted.
 struct SnapshotRange {
   uint64_t root = 0;  // inode id
   SnapshotId first = 0, last = 0;
@@ -21,22 +26,27 @@ struct SnapshotRange {
   friend auto operator<=>(const SnapshotRange&, const SnapshotRange&) = default;
 };
 
-// The snapshots that contain an inode, or need a row. Sorted, and without overlaps.
+// A set of snapshots, such as those that contain an inode or need a saved row. The ranges are
+// sorted and do not overlap.
 using SnapshotSet = std::vector<SnapshotRange>;
 
-// What an inode records for snapshots. All zero unless a snapshot was involved in a change of it.
+// The snapshot fields of an inode. They are all zero until a change of the inode affects a
+// snapshot.
 struct SnapshotTrace {
-  // Of the snapshots before `moved`, exactly `snapshot_set` contain the inode, wherever it is now.
+  // An inode is normally in the snapshots of its ancestors that were created after it. A rename can
+  // break that rule, and then sets these: of the snapshots with an id below `moved`, exactly those
+  // in `snapshot_set` contain the inode.
   SnapshotId moved = 0;
   SnapshotSet snapshot_set = {};
-  // Changes with what a diff could otherwise only find in other rows: the entries of a directory,
-  // extended attributes, and truncations. Only differences between two values have a meaning.
+  // Changes when a directory's entries or an inode's extended attributes change, or a file is
+  // truncated. A snapshot diff compares it instead of reading those rows. Only equality has a
+  // meaning.
   uint64_t digest = 0;
 
   friend bool operator==(const SnapshotTrace&, const SnapshotTrace&) = default;
 };
 
-// What exists only in snapshots. Arithmetic is modulo 2^64.
+// The inodes and bytes that only snapshots retain. Arithmetic is modulo 2^64.
 struct SnapshotUsage {
   uint64_t directories = 0, files = 0;
   uint64_t bytes = 0;  // of objects in the block store
@@ -54,7 +64,7 @@ struct SnapshotUsage {
   friend bool operator==(const SnapshotUsage&, const SnapshotUsage&) = default;
 };
 
-// Of one directory, or summed over a tree.
+// The snapshot totals of one directory, or of a subtree.
 struct SnapshotCounts {
   uint64_t roots = 0;  // snapshottable directories
   uint64_t snapshots = 0;
@@ -70,12 +80,13 @@ struct SnapshotCounts {
 
 struct SnapshotSchedule {
   uint32_t every_seconds = 0;  // 0: there is no schedule
-  uint32_t keep = 0;           // how many of its snapshots stay
+  uint32_t keep = 0;           // how many scheduled snapshots are retained
 
   friend bool operator==(const SnapshotSchedule&, const SnapshotSchedule&) = default;
 };
 
-// One line of a diff, from the earlier snapshot to the later one. Paths are relative.
+// One entry of a snapshot diff report, from the earlier snapshot to the later one. Paths are
+// relative to the directory that is compared.
 struct SnapshotChange {
   enum class Kind : uint8_t { kModified, kCreated, kDeleted, kRenamed };
 

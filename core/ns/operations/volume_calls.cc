@@ -73,7 +73,7 @@ uint32_t OpenForNamespace(Transaction* tx, const OpenVolume& op) {
   return number;
 }
 
-// Rounds up by an eighth at most, so that a hold that runs down seldom changes the charter.
+// Rounds up by an eighth at most, so that an expiring hold seldom changes the cluster marker.
 uint64_t CoarseSeconds(uint64_t millis) {
   constexpr uint64_t kLeastStep = 16;
   if (millis == 0) return 0;

@@ -11,26 +11,29 @@
 
 namespace jfs::ns {
 
-// What a cluster knows about its right to its mirror and its block store
-// (docs/internals/decisions/0029-authority.md). The row is not mirrored, and a restore or a rescue
-// drops it, so no copy of a state has a title.
+// Records whether a cluster may still write its mirror and delete from its block store, or another
+// cluster has taken over.
+//
+// The row is replicated but not mirrored, and a restore or a rescue drops it. So a cluster that
+// starts from a copy of the metadata never has the fencing tokens of the original.
 struct AuthorityRecord {
-  uint64_t changes = 0;  // of this record
-  // It has learned of a successor. It takes no writes and deletes nothing until Reinstate.
+  uint64_t changes = 0;  // counts the updates of this record
+  // Another cluster has taken the mirror or the block store. This one rejects writes and deletes
+  // nothing until Reinstate.
   bool superseded = false;
-  bool mirror_lost = false;         // the successor has the mirror, and not only the block store
-  uint64_t epoch = 0;               // how often it was reinstated
-  FencingToken fenced = {};         // the claim with which its recovery ended
-  FencingToken kept = {};           // of the mirror that it keeps
-  std::vector<StampGap> gaps = {};  // the last few, the oldest first
+  bool mirror_lost = false;         // the other cluster has taken the mirror
+  uint64_t epoch = 0;               // how often the cluster was reinstated
+  FencingToken fenced = {};         // for the mirror that it was recovered from
+  FencingToken kept = {};           // for the mirror that it writes now
+  std::vector<StampGap> gaps = {};  // of the last few leaders, oldest first; to detect rollbacks
   friend bool operator==(const AuthorityRecord&, const AuthorityRecord&) = default;
 };
 
 std::string EncodeRecord(const AuthorityRecord& record);
 bool DecodeRecord(std::string_view bytes, AuthorityRecord* record);
 
-// Returns whether a superseded cluster takes this command: what an operator needs to read its files
-// or to choose it.
+// Returns whether a superseded cluster accepts this command. It accepts only what an operator needs
+// to read its files or to reinstate it.
 bool IsAllowedWhenSuperseded(const Operation& operation);
 
 }  // namespace jfs::ns

@@ -36,7 +36,7 @@ enum class Prefix : char {
   kMigration = 'y',      // 0, or a file id           -> the migration, or a file of its backlog
 
   // Snapshots (snapshot_rows.h).
-  kKeptNames = 'a',      // viewers                   -> how many deleted inodes they contain
+  kKeptNames = 'a',      // snapshot set              -> how many deleted inodes they contain
   kCapture = 'c',        // block, snapshot           -> a Capture that is not stored yet
   kKeptIndex = 'i',      // range, key of a kept row  -> nothing
   kKeptExtent = 'j',     // block, stamp              -> an extent that only snapshots need

@@ -42,7 +42,7 @@ struct SnapshotRecord {
   std::string cursor = {};
 };
 
-// A row that exists as long as one of its viewers does. Each range has an index row.
+// A row that exists as long as one of its snapshots does. Each range has an index row.
 struct KeptRow {
   SnapshotSet snapshot_set;  // at most one range for each root; none: there is no row
   SnapshotUsage usage = {};  // counts towards each of these roots
@@ -59,7 +59,7 @@ struct KeptExtent {
 std::string SnapshotKey(InodeId root, SnapshotId id);
 bool ParseSnapshotKey(std::string_view key, InodeId* root, SnapshotId* id);
 
-// These sort like the original keys, and then by descending first viewer.
+// These sort like the original keys, and then by descending first snapshot.
 std::string SavedRowKey(std::string_view original, SnapshotId first);
 bool ParseSavedRowKey(std::string_view key, std::string* original, SnapshotId* first);
 // Ids that bound the saved rows of one key from below and above.
@@ -72,8 +72,8 @@ std::string CaptureKey(bool stored, BlockId block, SnapshotId snapshot);
 BlockId BlockOfKeptKey(std::string_view key);
 std::string KeptNamesKey(const SnapshotSet& snapshot_set);
 
-// These sort by root, last viewer, first viewer. Their first kKeptIndexHeadBytes end with a hash of
-// the kept key, so they can serve as a cursor that reveals no name.
+// These sort by root, last snapshot, first snapshot. Their first kKeptIndexHeadBytes end with a
+// hash of the kept key, so they can serve as a cursor that reveals no name.
 inline constexpr size_t kKeptIndexHeadBytes = 43;
 std::string KeptIndexKey(const SnapshotRange& range, std::string_view kept_key = {});
 bool ParseKeptIndexKey(std::string_view key, SnapshotRange* range, std::string_view* kept_key);

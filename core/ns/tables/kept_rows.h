@@ -16,7 +16,7 @@
 
 namespace jfs::ns {
 
-// Returns a row without viewers if there is none.
+// Returns a row with an empty snapshot set if there is none.
 absl::StatusOr<KeptRow> ReadKeptRow(const kv::View& view, std::string_view key);
 
 // Writes the rows that snapshots keep, with their index rows, during one log entry. Statuses are

@@ -50,7 +50,7 @@ class SnapshotTable {
   // depth. Equal sets give equal results.
   SnapshotSet SnapshotSetOf(const Directory* directory) const;
   SnapshotSet SnapshotSetOf(const Directory* parent, const FileRecord& file) const;
-  // Returns one range for each root, which spans its viewers with an id from `first` on.
+  // Returns one range for each root, which spans its snapshots with an id from `first` on.
   SnapshotSet Span(SnapshotSet snapshot_set, SnapshotId first = 0) const;
 
   void PutRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows);
