@@ -8,12 +8,12 @@
 
 #include "core/base/check.h"
 #include "core/blocks/block_token.h"
-#include "core/blocks/cache_file.h"
 #include "core/blocks/local_block.h"
 #include "core/blocks/master_protocol.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/ownership.h"
-#include "core/blocks/sync_journal.h"
+#include "core/data_node/cache/cache_file.h"
+#include "core/data_node/replicas/sync_journal.h"
 
 namespace {
 
@@ -36,7 +36,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   CheckRoundTrip(bytes, blocks::DecodeMasterResponse, blocks::EncodeMasterResponse);
   CheckRoundTrip(bytes, blocks::DecodeBlockToken, blocks::EncodeBlockToken);
   CheckRoundTrip(bytes, blocks::DecodeOwnerMarker, blocks::EncodeOwnerMarker);
-  CheckRoundTrip(bytes, blocks::ParseCharterName, blocks::CharterName);
+  CheckRoundTrip(bytes, blocks::ParseClusterMarkerName, blocks::ClusterMarkerName);
   CheckRoundTrip(bytes, blocks::CacheFile::KeyOf, [](const blocks::CacheKey& key) {
     return blocks::CacheFile::NameOf(key).substr(sizeof blocks::CacheFile::kFolder);
   });

@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 
 // The calls of a data server to the leader of the masters, except heartbeats, which go to all
 // masters. docs/internals/formats/jindo-protocol.md describes the encoding.
@@ -104,11 +104,12 @@ struct MasterResponse {
                    ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures>;
   ns::Position position;  // of the state that has answered
   Value value;
-  std::optional<ns::Standing> standing =
-      ns::Standing();  // of that state; unset for a legacy request
-  // The mirror knows all blocks that were opened with a stamp up to this one. Only with `standing`.
+  std::optional<ns::ClusterMode> cluster_mode =
+      ns::ClusterMode();  // of that state; unset for a legacy request
+  // The mirror knows all blocks that were opened with a stamp up to this one. Only with
+  // `cluster_mode`.
   uint64_t mirrored_stamp = UINT64_MAX;
-  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket; only with `standing`
+  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket; only with `cluster_mode`
   friend bool operator==(const MasterResponse&, const MasterResponse&) = default;
 };
 

@@ -16,9 +16,9 @@
 #include "core/kv/state_store.h"
 #include "core/log/disk.h"
 #include "core/mirror/io.h"
-#include "core/ns/feature_level.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
+#include "core/ns/api/feature_level.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
 #include "core/ots/retrying_call.h"
 #include "core/raft/io.h"
 #include "core/raft/reconfiguration.h"
@@ -177,7 +177,7 @@ struct ChangeMasters {
 struct PositionSeen {
   ns::Position position;
   std::string witness;      // for messages, as in "data server x"
-  uint64_t last_stamp = 0;  // as in blocks::Sighting
+  uint64_t last_stamp = 0;  // as in blocks::ObservedPosition
 };
 
 using Input =

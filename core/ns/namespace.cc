@@ -10,17 +10,17 @@
 #include "core/base/check.h"
 #include "core/base/overload.h"
 #include "core/base/status_macros.h"
-#include "core/ns/codec.h"
-#include "core/ns/error_text.h"
-#include "core/ns/feature_level.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/codec.h"
+#include "core/ns/api/error_text.h"
+#include "core/ns/api/feature_level.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/operations/safe_mode.h"
-#include "core/ns/recovery.h"
-#include "core/ns/resolve.h"
-#include "core/ns/state.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/recovery/recovery.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/state.h"
+#include "core/ns/tree/tree_changes.h"
 
 namespace jfs::ns {
 namespace {
@@ -543,7 +543,7 @@ uint64_t Namespace::setting(std::string_view name) const { return impl_->state()
 
 uint64_t Namespace::resumed_blocks() const { return impl_->state().resumed_blocks; }
 
-Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
+ClusterMode Namespace::cluster_mode() const { return impl_->state().DescribeClusterMode(); }
 
 Migration Namespace::migration() const {
   return impl_->state().migration.record().InLineage(impl_->state().counters.lineage);

@@ -9,10 +9,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/cache_reports.h"
-#include "core/blocks/data_server_registry.h"
+#include "core/blocks/heartbeat.h"
 #include "core/blocks/master_protocol.h"
 #include "core/import/batch_queue.h"
-#include "core/ns/request.h"
+#include "core/ns/api/request.h"
 #include "net/jindo/proto/jindo.pb.h"
 
 // Translates messages of the jindo protocol to operations of the namespace. Format:

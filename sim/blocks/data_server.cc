@@ -7,8 +7,8 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/blocks/block_reader.h"
-#include "core/blocks/write_setup.h"
+#include "core/data_node/pipeline/block_reader.h"
+#include "core/data_node/write_setup.h"
 #include "sim/blocks/connect_store.h"
 #include "sim/oracle/violation.h"
 
@@ -415,8 +415,8 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
   if (answer.reply.code != ns::Code::kOk)
     return absl::FailedPreconditionError("the masters refuse");
   blocks::MasterResponse response = answer.manager->Respond(request, answer.reply, Now());
-  if (response.standing.has_value()) {
-    const bool fenced = response.standing->mode == ns::Standing::Mode::kSuperseded;
+  if (response.cluster_mode.has_value()) {
+    const bool fenced = response.cluster_mode->kind == ns::ClusterMode::Kind::kSuperseded;
     fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
   }
   return response;

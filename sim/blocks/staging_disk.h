@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "core/blocks/disk.h"
-#include "core/blocks/replica_files.h"
-#include "core/ns/request.h"
+#include "core/data_node/replicas/replica_files.h"
+#include "core/ns/api/request.h"
 #include "sim/world/dice.h"
 #include "sim/world/probes.h"
 

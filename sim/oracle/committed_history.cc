@@ -8,9 +8,9 @@
 #include "core/base/hash.h"
 #include "core/kv/overlay.h"
 #include "core/kv/write_batch.h"
-#include "core/ns/codec.h"
-#include "core/ns/fsck.h"
-#include "core/ns/mirror_record.h"
+#include "core/ns/api/codec.h"
+#include "core/ns/recovery/fsck.h"
+#include "core/ns/rows/mirror_record.h"
 #include "core/raft/codec.h"
 #include "sim/model/text.h"
 #include "sim/oracle/reply_match.h"
@@ -34,7 +34,7 @@ bool ByLeader(const ns::Operation& operation) {
   if (backfill != nullptr) return backfill->only_if_stale;
   if (const auto* const report = std::get_if<ns::Supersede>(&operation)) return report->mirror_lost;
   return std::holds_alternative<ns::CreateNamespace>(operation) ||
-         std::holds_alternative<ns::SetMirrorTitle>(operation) ||
+         std::holds_alternative<ns::SetFencingToken>(operation) ||
          std::holds_alternative<ns::SetSettings>(operation) ||
          std::holds_alternative<ns::Advance>(operation) ||
          std::holds_alternative<ns::FinishDeletes>(operation) ||

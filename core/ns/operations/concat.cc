@@ -8,14 +8,14 @@
 #include "absl/strings/match.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
-#include "core/ns/zones.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -52,7 +52,7 @@ std::optional<Reply> CheckSource(const State& state, const FileAt& target, const
     return Refuse(Code::kConcatOtherDirectory, {sent, target.path});
   }
   // Snapshots find their objects by the file and index at which they have them.
-  if (!state.snapshots.ViewersOf(source.parent, from).empty())
+  if (!state.snapshots.SnapshotSetOf(source.parent, from).empty())
     return Refuse(Code::kConcatInSnapshot, {sent});
   if (from.id == to.id) return Refuse(Code::kConcatOntoItself, {sent, target.path});
   // A migration drops empty blocks.

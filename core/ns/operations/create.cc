@@ -3,15 +3,15 @@
 #include <string_view>
 #include <utility>
 
-#include "core/ns/acl.h"
+#include "core/ns/api/path.h"
+#include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/path.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/tree_changes.h"
-#include "core/ns/zones.h"
+#include "core/ns/tree/acl.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -129,7 +129,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
     const FileRecord& old = at.file->record.file;
     QuotaChange change{.names = 1, .freed_names = 1};
     change.freed_space = old.charged_bytes() * old.replication;
-    if (!tx->snapshots().ViewersOf(at.parent(), old).empty()) change = {.names = 1};
+    if (!tx->snapshots().SnapshotSetOf(at.parent(), old).empty()) change = {.names = 1};
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent(), change));
     RemoveFile(tx, at.parent(), at.path.last(), *at.file);
   } else {

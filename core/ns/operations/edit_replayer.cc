@@ -8,11 +8,11 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/quota.h"
-#include "core/ns/refusal.h"
-#include "core/ns/retired_objects.h"
-#include "core/ns/tree_changes.h"
-#include "core/ns/xattr_rows.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/tree/quota.h"
+#include "core/ns/tree/retired_objects.h"
+#include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/xattr_rows.h"
 
 namespace jfs::ns {
 namespace {
@@ -206,7 +206,7 @@ absl::StatusOr<Reply> EditReplayer::RecopyBlock(InodeId id, uint64_t index) {
   FileRecord record = file.at.file->record.file;
   StoredBlock lost;
   JFS_ASSIGN_OR_RETURN(lost.block, ReadBlock(tx_->view(), record, index, &lost.row_hash));
-  RetireObject(tx_, {Viewers(), id, record.replication, index}, lost.block);
+  RetireObject(tx_, {SnapshotSet(), id, record.replication, index}, lost.block);
   Block block = tx_->NewBlock();
   block.bytes = lost.block.bytes;
   SetBlock(tx_, &record, index, block, lost.row_hash);

@@ -4,9 +4,9 @@
 #include "absl/status/statusor.h"
 
 #include "core/kv/view.h"
-#include "core/ns/reply.h"
-#include "core/ns/request.h"
-#include "core/ns/state.h"
+#include "core/ns/api/reply.h"
+#include "core/ns/api/request.h"
+#include "core/ns/tree/state.h"
 
 namespace jfs::ns {
 
@@ -90,7 +90,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreCapture& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MoveVolume& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op);
 // And for these, which pass authority on.
-absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetMirrorTitle& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetFencingToken& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Supersede& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetSettings& op);

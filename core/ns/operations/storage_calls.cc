@@ -8,18 +8,18 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/ns/captures.h"
-#include "core/ns/keys.h"
+#include "core/ns/api/refusal.h"
+#include "core/ns/api/server_list.h"
 #include "core/ns/operations/edit_replayer.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/refusal.h"
-#include "core/ns/resolve.h"
-#include "core/ns/retired_objects.h"
-#include "core/ns/rows.h"
-#include "core/ns/server_list.h"
-#include "core/ns/tree_changes.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/captures.h"
+#include "core/ns/tree/resolve.h"
+#include "core/ns/tree/retired_objects.h"
+#include "core/ns/tree/tree_changes.h"
 
 // Calls of data servers: which blocks are stored, which objects are corrupt, and which are deleted.
 namespace jfs::ns {
@@ -64,9 +64,7 @@ bool Continues(const Object& object, const FileRecord& file, const Block& last) 
 // Gives the last block a new last extent, and all bytes of it. The extents that it covers die.
 void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBlock* last) {
   Object object = last->block.object.ExtendedBy(tail);
-  if (!tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays)) {
-    RetireLastObject(tx, *file, last->block, object);
-  }
+  RetireLastObject(tx, *file, last->block, object);
   // The recovery of a block from an earlier cluster can bring bytes that a later writer has
   // appended there, in place of lost ones.
   const bool salvaged = file->recovering && !IsOwnStamp(tx, last->block.generation_stamp);
@@ -207,9 +205,6 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
   if (op.object.exists()) {
     PutObject(tx, &file, op.object, &last);
     if (!file.writer.empty()) file.truncated_block_bytes.reset();
-    if (tx->state().bugs.Has(PlantedBug::kD26RecoveryKeepsOldLength)) {
-      file.truncated_block_bytes = file.open_block_bytes;
-    }
   } else if (const std::string others = WithoutServer(file.writer, op.server);
              !others.empty() && others != file.writer) {
     file.writer = others;

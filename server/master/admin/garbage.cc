@@ -6,10 +6,10 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/block_manager/volume_health.h"
 #include "core/blocks/authority.h"
-#include "core/blocks/volume_health.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 
 namespace jfs::master {
 namespace {
@@ -29,7 +29,8 @@ bool IsKeptForOwner(const ns::Namespace& state, const blocks::DataServerRegistry
                     const ns::Object& object) {
   const blocks::StoreRole role = HealthOfVolume(servers, object.volume).role;
   if (role == blocks::StoreRole::kUnknown) return false;
-  const blocks::Authority authority({state.position(), state.standing()}, role, /*present=*/true);
+  const blocks::Authority authority({state.position(), state.cluster_mode()}, role,
+                                    /*present=*/true);
   return !authority.MayDeleteGarbage(object.stamp);
 }
 

@@ -8,10 +8,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/concat.h"
+#include "core/block_manager/volume_health.h"
 #include "core/blocks/block_token.h"
-#include "core/blocks/volume_health.h"
-#include "core/ns/feature_level.h"
-#include "core/ns/migration.h"
+#include "core/ns/api/feature_level.h"
+#include "core/ns/api/migration.h"
 #include "net/event_loop.h"
 #include "net/host_list.h"
 #include "server/master/admin/garbage.h"
@@ -57,7 +57,7 @@ void ReportVolume(const ns::VolumeInfo& volume, const blocks::VolumeHealth& heal
   to->set_readable(health.readable);
   to->set_writable(health.writable);
   to->set_servers(health.servers);
-  to->set_chartered(health.chartered.packed);
+  to->set_marker_position(health.marker_position.packed);
 }
 
 // Makes the response of a call whose response message has no fields.
@@ -360,7 +360,8 @@ void AdminService::MirroredRows(RpcCall& call) {
 void AdminService::HoldObjects(RpcCall& call) {
   ::jfs::jindo::HoldObjectsRequestProto in;
   if (!call.Parse(&in)) return;
-  if (in.id() == ns::kAllHolds && node_->serving() && !facts_->block_manager.standing().finalized) {
+  if (in.id() == ns::kAllHolds && node_->serving() &&
+      !facts_->block_manager.cluster_mode().finalized) {
     return call.responder.Refuse(
         rpc::IoError("Finalize the upgrade first: hdfs dfsadmin -finalizeUpgrade"));
   }
