@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/ns/api/large_variant.h"
 #include "core/ns/api/snapshot.h"
 #include "core/ns/api/token.h"
 #include "core/ns/api/xattr.h"
@@ -188,13 +189,14 @@ struct GetMigration {
   uint32_t limit = 0;  // files and blocks to look at; a page never splits a file
 };
 
-using Query =
+using QueryVariant =
     std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
                  GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
                  FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
                  ListEvents, ListCaptures, FindCapture, FindExtent, GetZone, ListZones,
                  ListOldEdeks, GetMigration>;
+using Query = LargeVariant<QueryVariant>;
 
 }  // namespace jfs::ns
 

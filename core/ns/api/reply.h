@@ -10,6 +10,7 @@
 
 #include "core/base/time.h"
 #include "core/ns/api/file_event.h"
+#include "core/ns/api/large_variant.h"
 #include "core/ns/api/request.h"
 
 namespace jfs::ns {
@@ -418,12 +419,13 @@ struct EncodedMigration {
   friend bool operator==(const EncodedMigration&, const EncodedMigration&) = default;
 };
 
-using Value =
+using ValueVariant =
     std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
                  TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
                  SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks, EncodedMigration>;
+using Value = LargeVariant<ValueVariant>;
 
 struct Reply {
   Code code = Code::kOk;

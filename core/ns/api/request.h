@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/ns/api/acl_entry.h"
 #include "core/ns/api/encryption.h"
+#include "core/ns/api/large_variant.h"
 #include "core/ns/api/object.h"
 #include "core/ns/api/query.h"
 #include "core/ns/api/storage_policy.h"
@@ -718,7 +719,7 @@ struct Migrate {
   std::string arguments = {};  // as the tool has encoded them
 };
 
-using Operation = std::variant<
+using OperationVariant = std::variant<
     Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
     ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
     UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
@@ -730,6 +731,7 @@ using Operation = std::variant<
     SetStoragePolicy, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
     StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
+using Operation = LargeVariant<OperationVariant>;
 
 template <typename Op, typename... Ops>
 inline constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
