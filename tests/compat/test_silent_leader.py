@@ -45,17 +45,18 @@ def site(work, programs, monkeypatch):
     (work / "store").mkdir()
     with network.hosts(4) as hosts:
         masters = ",".join(f"{host.address}:8101" for host in hosts[:3])
-        common = [f"--masters={masters}", f"--store.uri=file://{work}/store", "--dfs.webhdfs.enabled=true"]
+        common = [f"--masters={masters}", f"--store.uri=file://{work}/store"]
         daemons = {}
         for host in hosts:
             (work / host.name).mkdir()
             own = [programs / "storaged", f"--storage.advertised-hostname={host.address}"] if host is hosts[3] else [
                 programs / "namespaced", f"--namespace.backend.raft.hostname={host.address}", "--namespace.log.segment-bytes=4m",
-                "--namespace.superuser.hosts=*"]
+                "--namespace.superuser.hosts=*", "--dfs.webhdfs.enabled=true"]
             daemons[host] = processes.Daemon(host.name, [*host.enter, *own, *common, f"--dir={work / host.name}"], f"{work / host.name}.log")
             daemons[host].start()
         try:
-            wait_for("the data server", lambda: "ready for clients" in (work / f"{hosts[3].name}.log").read_text())
+            log = work / f"{hosts[3].name}.log"
+            processes.wait_until("the data server is not ready", daemons.values(), 300, lambda: "ready for clients" in log.read_text() or None)
             yield types.SimpleNamespace(masters=masters, hosts=hosts[:3], daemons=daemons)
         finally:
             processes.kill_all(daemons.values())
