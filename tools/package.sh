@@ -67,12 +67,14 @@ for program in "${programs[@]}"; do
   [[ -x $program ]] || die "there is no program $program"
   install -m 755 "$program" "$tree/bin/"
 done
+mv "$tree/bin/namespaced" "$tree/bin/nameraft-master"
+mv "$tree/bin/storaged" "$tree/bin/nameraft-data"
 cp -r "$root/CHANGELOG.md" "$root/docs" "$root/examples" "$tree/"
 
 # The time of the commit, and not the clock, makes equal sources give equal packages.
 seconds=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2> /dev/null || date +%s)}
 if [[ -z $version ]]; then
-  version=$("$tree/bin/namespaced" --version | awk '{ sub(/\+.*/, "", $NF); print $NF }')+$(date -u -d "@$seconds" +%Y%m%d.%H%M%S)
+  version=$("$tree/bin/nameraft-master" --version | awk '{ sub(/\+.*/, "", $NF); print $NF }')+$(date -u -d "@$seconds" +%Y%m%d.%H%M%S)
   if commit=$(git -C "$root" rev-parse --short HEAD 2> /dev/null); then version+=.g$commit; fi
 fi
 [[ $version =~ ^[0-9][A-Za-z0-9.+~]*$ ]] || die "'$version' is no version: begin with a digit, then use letters, digits and . + ~"
@@ -84,6 +86,8 @@ if $archive; then
   cp -r "$root"/{LICENSE,NOTICE,CHANGELOG.md,SECURITY.md,docs,examples} "$tree/archive/README.md" "$work/$name/"
   install "$tree/archive/cluster.sh" "$work/$name/bin/nameraft-cluster"
   ln -s jindo "$work/$name/bin/nameraft"
+  ln -s nameraft-master "$work/$name/bin/namespaced"
+  ln -s nameraft-data "$work/$name/bin/storaged"
   python3 "$tree/archive/fill.py" "$JFS_CONDA_PREFIX" "$work/$name" "$tree"/bin/*
   tar --create --gzip --file "$work/archive" --directory "$work" --sort=name --mtime="@$seconds" \
     --owner=0 --group=0 --numeric-owner --mode=u+w,go=u-w "$name"

@@ -53,11 +53,12 @@ def render_configuration(programs):
     as_keys = lambda text: [(f"`{term.strip('`').split()[0][2:]}`", *rest) for term, *rest in parse_entries(text)]
     table = lambda rows: render_table(["key", "default", "meaning"], rows)
     servers, hadoop, aliases = [], {}, {}
-    for title, name, guide in ("Masters", "namespaced", "masters"), ("Data servers", "storaged", "data-servers"):
+    for title, name, installed, guide in (("Masters", "namespaced", "nameraft-master", "masters"),
+                                          ("Data servers", "storaged", "nameraft-data", "data-servers")):
         flags, cluster, own, others = re.split(r"^(?:Keys of .*|Aliases):$", ask(programs[name]), flags=re.MULTILINE)
         hadoop.update(dict.fromkeys(row for row in as_keys(own) if re.match(r"`(dfs|fs|hadoop|net|security)\.", row[0])))
         aliases.update((key, meaning.split(":")[0].removeprefix("for ")) for key, _, meaning in as_keys(others))
-        servers += [f"## {title}", f"The options and keys of [`{name}`](../operating/{guide}.md#configure):",
+        servers += [f"## {title}", f"The options and keys of [`{installed}`](../operating/{guide}.md#configure):",
                     *render_flags(parse_entries(flags)), table(row for row in as_keys(own) if row not in hadoop)]
     return ["# Configuration", NOTICE,
             "[Configure a cluster](../start/configuration.md) explains the file, units, flags and variables.",

@@ -170,7 +170,7 @@ class RemoteBackup {
     Response response;
     if (response.ParseFromString(result.response)) return response;
     return absl::InternalError(Concat(master_.ToString(), " does not answer ", method,
-                                      " as the protocol says. Use the jindo of its version"));
+                                      " as the protocol says. Use the nameraft of its version"));
   }
 
   absl::StatusOr<storage::BackupManifest> ManifestOf(

@@ -54,7 +54,7 @@ void PrintResult(const MasterListing& set, bool aborted) {
     std::cout << "An even number of voters survives no more failures than one voter less.\n";
   }
   if (aborted) return;
-  std::cout << "\nRunning data servers and jindo commands follow by themselves. Update the "
+  std::cout << "\nRunning data servers and nameraft commands follow by themselves. Update the "
                "configuration files,\nwhich needs no restart. With these lines, each master needs "
                "namespace.backend.type=raft\nand its own peer address in "
                "namespace.backend.raft.join:\n\n"

@@ -41,7 +41,8 @@ int Verify(const ServiceFlags& flags, const std::vector<std::string>& logs,
     if (!position.has_value()) {
       return Fail(kVerify,
                   Concat("'", options.recovered,
-                         "' is not a position like 1:96412; -metaStatus -detail shows positions"),
+                         "' is not a position like 1:96412; 'nameraft master status --detail' "
+                         "shows positions"),
                   kUsageError);
     }
     end = *position;

@@ -24,7 +24,9 @@ namespace {
 
 absl::StatusOr<std::string> FindServerProgram(ServerKind kind) {
   const bool master = kind == ServerKind::kMaster;
-  const std::string name = master ? "namespaced" : "storaged";
+  // The second name is that of the Bazel target, and of packages up to 0.4.0.
+  const char* const names[] = {master ? "nameraft-master" : "nameraft-data",
+                               master ? "namespaced" : "storaged"};
   const auto variable = [](const char* key) {
     return std::getenv(key) == nullptr ? "" : std::getenv(key);
   };
@@ -35,13 +37,15 @@ absl::StatusOr<std::string> FindServerProgram(ServerKind kind) {
                                       own + (master ? "/../server/master" : "/../server/data")};
   for (const auto folder : absl::StrSplit(variable("PATH"), ':')) folders.emplace_back(folder);
   for (const std::string& folder : folders) {
-    if (std::string path = os::JoinPath(folder, name);
-        !folder.empty() && access(path.c_str(), X_OK) == 0)
-      return path;
+    if (folder.empty()) continue;
+    for (const char* name : names) {
+      if (std::string path = os::JoinPath(folder, name); access(path.c_str(), X_OK) == 0)
+        return path;
+    }
   }
-  return absl::NotFoundError(Concat("there is no ", name,
-                                    " beside this program or on the PATH: install nameraft-",
-                                    master ? "master" : "data"));
+  return absl::NotFoundError(
+      Concat("there is no ", names[0],
+             " beside this program or on the PATH: install the package of that name"));
 }
 
 std::vector<char*> ArgumentPointers(std::vector<std::string>& words) {

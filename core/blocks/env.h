@@ -11,12 +11,12 @@
 #include "core/base/time.h"
 
 // A data server is sequential code that gets everything from outside through five interfaces: Env,
-// Disk, ObjectStore, Masters and Upstream. `storaged` implements them with threads, files and
+// Disk, ObjectStore, Masters and Upstream. `nameraft-data` implements them with threads, files and
 // sockets, and the simulator with fibers in virtual time. See
 // docs/internals/decisions/0022-one-data-server.md.
 namespace jfs::blocks {
 
-// What a data server counts: metrics of `storaged`, and probes of the simulator.
+// What a data server counts: metrics of `nameraft-data`, and probes of the simulator.
 enum class Event : uint8_t {
   kBytesWritten,
   kBlockStored,

@@ -64,7 +64,7 @@ absl::StatusOr<ns::Operation> OperationOf(const OperationProto& in) {
 }
 
 constexpr char kUpgradeDataServer[] =
-    "This data server is too old for this master. Upgrade storaged.";
+    "This data server is too old for this master. Upgrade nameraft-data.";
 
 bool IsPort(uint32_t port) { return port > 0 && port <= UINT16_MAX; }
 

@@ -32,6 +32,7 @@ struct ProgramInfo {
   std::string_view config_file;  // is read if --conf names no other one
   const KeyTable& keys;
   std::span<const TaskInfo> tasks = {};
+  std::string_view log_name = name;  // of the log file, without ".log"
 };
 
 struct CommandLine {

@@ -206,7 +206,7 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
     // Somebody waits for a task, and reads what it says.
     const ConfigReader reader(*settings, program.keys);
     const bool serves = command_line->action == CommandLine::Action::kRun;
-    const auto sinks = OpenSinks(program.name, serves ? reader.Text(kLogDirectory.name) : "");
+    const auto sinks = OpenSinks(program.log_name, serves ? reader.Text(kLogDirectory.name) : "");
     if (!sinks.ok()) {
       return Refuse(program.name, reader.Error(kLogDirectory.name, MessageOf(sinks.status())));
     }

@@ -10,9 +10,9 @@
 
 namespace jfs::data_server {
 
-// `storaged --check-store`. Tries each kind of request on the block store of each namespace, with
-// objects of its own below "check/", and writes a line for each to `out`. Needs no master, and may
-// run beside a data server. The error names the namespaces whose stores cannot be used.
+// `nameraft-data --check-store`. Tries each kind of request on the block store of each namespace,
+// with objects of its own below "check/", and writes a line for each to `out`. Needs no master, and
+// may run beside a data server. The error names the namespaces whose stores cannot be used.
 absl::Status CheckStores(const std::vector<daemon::StoreSettings>& namespaces, std::ostream& out);
 
 }  // namespace jfs::data_server

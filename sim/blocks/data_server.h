@@ -43,8 +43,8 @@ struct Site {
   bool snapshots = false;     // a client takes them, and writers report their lengths
 };
 
-// The machine of a data server. Its process is the blocks::DataNode of `storaged`, on simulated
-// threads, disk, store and network.
+// The machine of a data server. Its process is the blocks::DataNode of `nameraft-data`, on
+// simulated threads, disk, store and network.
 class DataServer final : public blocks::Env, public blocks::Masters {
  public:
   // `number` is unique in the run, and below 65536.

@@ -95,7 +95,8 @@ class Process {
   // The copy belongs to a cluster that is no more.
   void ForgetCopy() { copy_.reset(); }
 
-  // What `namespaced --rescue` does: prepares the disks for a new cluster. REQUIRES: not running.
+  // What `nameraft-master --rescue` does: prepares the disks for a new cluster. REQUIRES: not
+  // running.
   void Rescue();
 
   // Lost if the process is not running.

@@ -121,14 +121,17 @@ class Day:
             do(machine, f"systemd-analyze verify --man=no {service}.service\n"
                         f"systemd-analyze security --offline=yes --threshold=20 {service}.service | tail -n 1")
             expect(do(machine, f"runuser -u nobody -- cat /etc/jfs/{file}", 1), "Permission denied")
-            expect(do(machine, f"zgrep -F 'logger.dir' /usr/share/man/man8/{program}.8.gz"), "logger")
+            for name in service, program:
+                expect(do(machine, f"zgrep -F 'logger.dir' /usr/share/man/man8/{name}.8.gz"), "logger")
+                expect(do(machine, f"/usr/sbin/{name} --help | grep Usage"), f"Usage: {service}")
             log = f"/var/log/jfs/*/{program}.log"
             before = machine.call(f"echo {pid}")[1]
             do(machine, f"logrotate --force /etc/logrotate.d/{service}")
             wait_until(machine, f"grep SIGHUP {log}")
             do(machine, f"ls {log}*; grep SIGHUP {log}; test {pid} = {before}")
         for words, wanted in (("jindo jfs -metaS", "-metaStatus"), ("jindo jfs -metaStatus -de", "-detail"),
-                              ("jindo fs -rm -sk", "-skipTrash"), ("namespaced --check", "--check-config")):
+                              ("jindo fs -rm -sk", "-skipTrash"), ("namespaced --check", "--check-config"),
+                              ("nameraft-master --check", "--check-config")):
             program = words.split()[0]
             expect(do(master, f". /usr/share/bash-completion/completions/{program}\n"
                               f"COMP_WORDS=({words}) COMP_CWORD={words.count(' ')}\n"

@@ -78,7 +78,7 @@ def test_another_name_for_the_namespace(plain):
 def test_wrong_settings(plain, programs):
     group = plain()
     for setting, message in {
-        "disk.reserve-bytes=-1": "namespaced: command line: namespace.disk.reserve-bytes: '-1' is not a number from 0 to",
+        "disk.reserve-bytes=-1": "nameraft-master: command line: namespace.disk.reserve-bytes: '-1' is not a number from 0 to",
         "disk.reserve-bytes=1GX": "'1GX' is not a number from 0 to",
         "disk.reserve-bytes=4194304": "namespace.disk.reserve-bytes: 4194304 does not cover two segments of the log",
         "log.segment-bytes=99999999999999999999": "is not a number from 1048576 to",

@@ -97,12 +97,12 @@ def render_nameraft(program, date):
     return out + [
         ".SH FILES", ".TP", "/etc/jfs/client.cfg",
         "Names the masters, if neither a flag nor JINDO_MASTERS does.",
-        ".SH SEE ALSO", ".BR namespaced (8),", ".BR storaged (8),", escape(f"{MANUAL}/reference/jindo-fs.md"),
+        ".SH SEE ALSO", r".BR nameraft\-master (8),", r".BR nameraft\-data (8),", escape(f"{MANUAL}/reference/jindo-fs.md"),
     ]
 
 
 def main(directory, out, date):
-    master, data = Program(directory, "namespaced", 8), Program(directory, "storaged", 8)
+    master, data = Program(directory, "nameraft-master", 8), Program(directory, "nameraft-data", 8)
     nameraft = Program(directory, "nameraft", 1)
     for program, lines in (
         (master, render_server(master, date, "master of a NameRaft cluster", "master", "namespace.cfg", "operating/masters.md")),

@@ -129,11 +129,9 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
   if (config_.disk_is_copy && alone && !config_.raft.joins && !config_.mirror.whole()) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir was copied here, and the original may still own the block store and "
-        "the "
-        "mirror. If it was stopped before the copy and will never run again, confirm that with "
-        "'namespaced --moved'. Otherwise run 'nameraft recover --from disk', which makes this a "
-        "separate "
-        "cluster");
+        "the mirror. If it was stopped before the copy and will never run again, confirm that with "
+        "'nameraft-master --moved'. Otherwise run 'nameraft recover --from disk', which makes this "
+        "a separate cluster");
   }
   if (begin.copied && begin.hard_state.membership.formed()) {
     Report(Event::Severity::kWarning,
@@ -598,8 +596,8 @@ void RaftNode::GuardAgainstRollback() {
     return StopOnError(absl::FailedPreconditionError(
         peers_.alone()
             ? "this disk is from before other masters were added. Move it aside and set "
-              "namespace.backend.raft.join, or run 'namespaced --rescue' if all other masters are "
-              "lost"
+              "namespace.backend.raft.join, or run 'nameraft recover --from disk' if all other "
+              "masters are lost"
             : "this master and the leader have committed different log entries, so the disks of a "
               "majority of the masters were rolled back. Keep this disk, and see 'After a "
               "rollback' in "

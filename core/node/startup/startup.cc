@@ -50,7 +50,7 @@ absl::Status CheckMembers(const raft::Membership& membership, const raft::Config
       !membership.formed()) {
     return absl::FailedPreconditionError(
         "this disk was prepared for a new cluster, but under another place in initial-conf: run "
-        "namespaced --rescue again");
+        "'nameraft recover --from disk' again");
   }
   const std::vector<NodeId> members = membership.voters();
   if (!membership.formed() || members == config.initial_members) return absl::OkStatus();

@@ -18,8 +18,8 @@
 #include "server/daemon/settings.h"
 #include "server/daemon/store_settings.h"
 
-// The configuration of a data server, from its file and command line. `storaged --help` explains
-// the keys.
+// The configuration of a data server, from its file and command line. `nameraft-data --help`
+// explains the keys.
 //
 // Every error names the place of the setting (file and line, or the command line), its key, what is
 // wrong, and what to do.

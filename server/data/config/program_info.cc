@@ -12,12 +12,13 @@ constexpr daemon::TaskInfo kTasks[] = {
 }  // namespace
 
 constinit const daemon::ProgramInfo kStoraged = {
-    .name = "storaged",
+    .name = "nameraft-data",
     .description =
         "A NameRaft data server: receives blocks from clients, stores them, and serves reads.",
     .config_file = "conf/storage.cfg",
     .keys = daemon::kDataServerKeys,
     .tasks = kTasks,
+    .log_name = "storaged",
 };
 
 }  // namespace jfs::data_server

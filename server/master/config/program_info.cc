@@ -18,11 +18,12 @@ constexpr daemon::TaskInfo kTasks[] = {
 }  // namespace
 
 constinit const daemon::ProgramInfo kNamespaced = {
-    .name = "namespaced",
+    .name = "nameraft-master",
     .description = "A NameRaft master: serves and replicates the metadata.",
     .config_file = "conf/namespace.cfg",
     .keys = daemon::kMasterKeys,
     .tasks = kTasks,
+    .log_name = "namespaced",
 };
 
 }  // namespace jfs::master

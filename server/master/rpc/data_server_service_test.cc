@@ -93,7 +93,7 @@ TEST_F(DataServerServiceTest, OldServersAreToldToUpgrade) {
                              "listBlockRecoveries", "endBlockRecovery", "findLastBlock",
                              "listDeadObjects", "forgetObjects", "listUsedObjects"}) {
     EXPECT_TRUE(IsDataServerCall(method));
-    EXPECT_THAT(Call("root", method, report).error->message, HasSubstr("Upgrade storaged"));
+    EXPECT_THAT(Call("root", method, report).error->message, HasSubstr("Upgrade nameraft-data"));
   }
   EXPECT_THAT(Call("root", "storeBlock", Wrapped({0, ns::ListVolumes{}})).error->message,
               HasSubstr("cannot decode"));

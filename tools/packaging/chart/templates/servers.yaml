@@ -79,6 +79,7 @@ spec:
             httpGet: {path: /health, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 5
+          {{- /* Images up to 0.4.0 have the servers only under these names. */}}
           {{- if $master }}
           command: [namespaced, "--conf=/etc/jfs/$(POD).cfg"]
           # A new master opens its HTTP port only when it has been added.
