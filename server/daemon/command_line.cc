@@ -113,6 +113,10 @@ absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int arg
   for (size_t i = 0; i < extras.size(); ++i) {
     std::string_view flag = extras[i];
     const auto unknown = [&](std::string_view key) {
+      if (program.keys.IsOfOtherServer(key)) {
+        return absl::InvalidArgumentError(
+            Concat("command line: --", ShownKey(key), " is a flag of the other kind of server"));
+      }
       const std::string nearest = program.keys.Nearest(key);
       return absl::InvalidArgumentError(Concat(
           "command line: --", ShownKey(key), ": there is no such flag",

@@ -70,6 +70,14 @@ TEST(CommandLine, ATaskInsteadOfRunning) {
   EXPECT_FALSE(Parse({"--buy"}).ok());
 }
 
+TEST(CommandLine, AFlagOfTheOtherServerIsNotSuggested) {
+  ProgramInfo warehouse = kShop;
+  warehouse.keys = {.keys = {}, .namespace_fields = {}, .other_server = &kShop.keys};
+  const char* arguments[] = {"warehoused", "--shop.port=1"};
+  EXPECT_EQ(MessageOf(ParseCommandLine(warehouse, 2, arguments).status()),
+            "command line: --shop.port is a flag of the other kind of server");
+}
+
 TEST(CommandLine, UnknownFlagsAreRefused) {
   const absl::StatusOr<CommandLine> line = Parse({"--shop.prot=1"});
   ASSERT_FALSE(line.ok());
