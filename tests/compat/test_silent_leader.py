@@ -51,7 +51,7 @@ def site(work, programs, monkeypatch):
             (work / host.name).mkdir()
             own = [programs / "storaged", f"--storage.advertised-hostname={host.address}"] if host is hosts[3] else [
                 programs / "namespaced", f"--namespace.backend.raft.hostname={host.address}", "--namespace.log.segment-bytes=4m",
-                "--namespace.superuser.hosts=*", "--dfs.webhdfs.enabled=true"]
+                "--namespace.superuser.hosts=*", "--namespace.webhdfs.hosts=*", "--dfs.webhdfs.enabled=true"]
             daemons[host] = processes.Daemon(host.name, [*host.enter, *own, *common, f"--dir={work / host.name}"], f"{work / host.name}.log")
             daemons[host].start()
         try:
