@@ -38,9 +38,9 @@ def is_run_by_bazel(path, build_file, ci_script):
             continue
         for constant, value in constants.items():
             rule = rule.replace(constant, value)
-        # Without srcs, jfs_cc_test takes all tests of its folder.
+        # Without srcs, jfs_cc_test takes all tests of its package.
         if rule.startswith("jfs_cc_test") and "srcs" not in rule:
-            rule += '"*_test.cc" "**/*_test.cc"' if "subfolders" in rule else '"*_test.cc"'
+            rule += '"**/*_test.cc"'
         excluded = "".join(re.findall(r"exclude = \[.*?\]", rule, re.S))
 
         def has(text):
