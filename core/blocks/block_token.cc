@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "core/base/archive.h"
 #include "core/base/codec.h"
 #include "core/blocks/object_format.h"
-#include "core/ns/api/codec_fields.h"
 
 namespace jfs::blocks {
 namespace {
@@ -29,7 +29,7 @@ std::string EncodeBlockToken(const BlockToken& token) {
   out.Varint(token.file_id);
   out.Bool(token.open);
   if (token.open) out.Varint(token.generation_stamp);
-  ns::WholeObjectFields(ns::Out(&out), token.object);
+  ns::Object::WholeFields(OutArchive(&out), token.object);
   if (!token.object.exists()) return bytes;
   out.U64(token.volume);
   out.Varint(token.bytes);
@@ -48,7 +48,7 @@ std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
   token.file_id = in.Varint();
   token.open = in.Bool();
   if (token.open) token.generation_stamp = in.Varint();
-  ns::WholeObjectFields(ns::In(&in), token.object);
+  ns::Object::WholeFields(InArchive(&in), token.object);
   if (token.object.exists()) {
     token.volume = in.U64();
     token.bytes = in.VarintUpTo(token.object.bytes);

@@ -5,9 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/base/archive.h"
 #include "core/base/codec.h"
 #include "core/base/overload.h"
-#include "core/ns/api/codec_fields.h"
 #include "core/raft/codec.h"
 
 namespace jfs::node {
@@ -131,8 +131,8 @@ std::string EncodePeerPayload(const PeerBody& body) {
           },
           [&](const SettingsReport& report) {
             encoder.U8(static_cast<uint8_t>(Kind::kSettingsReport));
-            ns::Out archive(&encoder);
-            ns::SettingsFields(archive, report.settings);
+            OutArchive archive(&encoder);
+            archive(report.settings);
           },
           [&](const StateWanted&) { encoder.U8(static_cast<uint8_t>(Kind::kStateWanted)); },
           [&](const StatePromised&) { encoder.U8(static_cast<uint8_t>(Kind::kStatePromised)); },
@@ -221,8 +221,8 @@ absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload) {
       break;
     }
     case Kind::kSettingsReport: {
-      ns::In archive(&decoder);
-      ns::SettingsFields(archive, body.emplace<SettingsReport>().settings);
+      InArchive archive(&decoder);
+      archive(body.emplace<SettingsReport>().settings);
       break;
     }
     case Kind::kStateWanted:

@@ -16,6 +16,10 @@ struct Carried {
   uint32_t next_namespace = 1;
   // Over all namespaces. A root counts as a directory.
   uint64_t directories = 0, files = 0, bytes = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.wall, self.next_lease, self.next_namespace, self.directories, self.files, self.bytes);
+  }
   friend bool operator==(const Carried&, const Carried&) = default;
 };
 

@@ -20,6 +20,16 @@ namespace jfs::outbox {
 struct RowChange {
   std::string key;
   std::optional<std::string> before, after;
+
+  static void Fields(auto& a, auto& self) {
+    constexpr uint8_t kHasBefore = 1, kHasAfter = 2;
+    auto has = static_cast<uint8_t>((self.before ? kHasBefore : 0) | (self.after ? kHasAfter : 0));
+    a.Choice(has, uint8_t{kHasBefore | kHasAfter});
+    a.Require(has != 0);
+    a(self.key);
+    a.Optional((has & kHasBefore) != 0, self.before);
+    a.Optional((has & kHasAfter) != 0, self.after);
+  }
   friend bool operator==(const RowChange&, const RowChange&) = default;
 };
 
@@ -27,6 +37,12 @@ struct RowChange {
 struct RowValue {
   std::string key;
   std::optional<std::string> value;
+
+  static void Fields(auto& a, auto& self) {
+    bool exists = self.value.has_value();
+    a(exists, self.key);
+    a.Optional(exists, self.value);
+  }
   friend bool operator==(const RowValue&, const RowValue&) = default;
 };
 
@@ -38,6 +54,17 @@ struct OutboxRow : Carried {
   std::vector<RowChange> changes;  // in key order
   // Only if the journal of the mirror is the log of the cluster. In key order.
   std::vector<RowValue> others;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.first);
+    uint64_t more = self.last - self.first;
+    a.Choice(more, UINT64_MAX - self.first);
+    a.Assign(self.last, self.first + more);
+    a.Fixed(self.previous_chain);
+    Carried::Fields(a, self);
+    a(self.changes);
+    if (a.Since(2, !self.others.empty())) a(self.others);
+  }
   friend bool operator==(const OutboxRow&, const OutboxRow&) = default;
 };
 

@@ -17,6 +17,13 @@ struct AclEntry {
   AclType type = AclType::kUser;
   std::string name;        // empty: for the owner, the owning group, the mask, or others
   uint8_t permission = 0;  // the bits of one class of a mode
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.scope, AclScope::kDefault);
+    a.Choice(self.type, AclType::kOther);
+    a(self.name);
+    a.Choice(self.permission, uint8_t{7});
+  }
   friend auto operator<=>(const AclEntry&, const AclEntry&) = default;
 };
 

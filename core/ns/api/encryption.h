@@ -21,6 +21,10 @@ struct ZoneKey {
   std::string name;
   CipherSuite suite = CipherSuite::kNone;
 
+  static void Fields(auto& a, auto& self) {
+    a(self.name);
+    a.Choice(self.suite, CipherSuite::kSm4Ctr);
+  }
   friend bool operator==(const ZoneKey&, const ZoneKey&) = default;
 };
 
@@ -29,6 +33,7 @@ struct Edek {
   std::string material, iv;
   std::string version;  // such as "key@0"
 
+  static void Fields(auto& a, auto& self) { a(self.material, self.iv, self.version); }
   friend bool operator==(const Edek&, const Edek&) = default;
 };
 
@@ -50,6 +55,10 @@ struct Reencryption {
   uint64_t files = 0, failures = 0;
   WallMillis submitted = {}, ended = {};
 
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.state, State::kCanceled);
+    a(self.began, self.version, self.cursor, self.files, self.failures, self.submitted, self.ended);
+  }
   friend bool operator==(const Reencryption&, const Reencryption&) = default;
 };
 

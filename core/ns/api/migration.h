@@ -31,6 +31,8 @@ struct UnfinishedFile {
   uint64_t blocks = 0, bytes = 0;  // without an object
 
   bool finished() const { return !open && blocks == 0; }
+
+  static void Fields(auto& a, auto& self) { a(self.open, self.tail, self.blocks, self.bytes); }
 };
 
 // The sums over all unfinished files, including those in deleted directories.
@@ -38,6 +40,10 @@ struct Backlog {
   uint64_t files = 0, open_files = 0, blocks = 0, bytes = 0;
 
   void Replace(const UnfinishedFile& before, const UnfinishedFile& after);
+
+  static void Fields(auto& a, auto& self) {
+    a(self.files, self.open_files, self.blocks, self.bytes);
+  }
   friend bool operator==(const Backlog&, const Backlog&) = default;
 };
 
@@ -64,6 +70,13 @@ struct Migration {
   std::string_view PhaseName() const;
   // Estimates the pause of a cutover that began now, unless no copy has shown the speed yet.
   std::optional<uint64_t> ExpectedPauseSeconds() const;
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.phase, Phase::kDone);
+    a(self.id, self.source, self.block_pool, self.txid, self.loaded, self.attempt, self.owner,
+      self.lineage, self.backlog, self.copied_blocks, self.copied_bytes, self.copying_millis,
+      self.began, self.replayed, self.copied, self.ended);
+  }
   friend bool operator==(const Migration&, const Migration&) = default;
 };
 
@@ -83,6 +96,11 @@ struct AddInode {
   WallMillis mtime, atime;
   uint32_t replication = 0;
   uint64_t block_size = 0;  // 0: a directory
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.id, self.mode, self.owner, self.group, self.mtime, self.atime,
+      self.replication, self.block_size);
+  }
 };
 
 // Changes the contents of a file. It keeps its leading blocks as far as their lengths stay, and
@@ -98,11 +116,19 @@ struct SetContents {
   How how = How::kAllBlocks;
   std::vector<uint64_t> lengths = {};
   bool open = false;  // afterwards
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path);
+    a.Choice(self.how, How::kAppend);
+    a(self.lengths, self.open);
+  }
 };
 
 // Advances the modification time of a directory, as taking or deleting a snapshot does.
 struct TouchDirectory {
   std::string path;
+
+  static void Fields(auto& a, auto& self) { a(self.path); }
 };
 
 struct SourceEdit {
@@ -112,6 +138,9 @@ struct SourceEdit {
   WallMillis time = {};  // for the directories whose entries change; 0 leaves their times alone
   // If one is refused, those before it stay, and must be harmless when they are repeated.
   std::vector<Change> changes = {};
+
+  template <typename Archive, typename Self>
+  static void Fields(Archive& a, Self& self);  // in migration.cc
 };
 
 // ---- Steps, in the order of Migrate::Step ----
@@ -120,6 +149,8 @@ struct SourceEdit {
 struct BeginMigration {
   std::string source, block_pool;
   uint64_t image_txid = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.source, self.block_pool, self.image_txid); }
 };
 
 // Has all edits in (from, to] that change the tree. Skips those that were replayed before, and
@@ -129,6 +160,11 @@ struct ReplayEdits {
   Origin origin = Origin::kLog;
   uint64_t from = 0, to = 0;
   std::vector<SourceEdit> edits = {};
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.origin, Origin::kLog);
+    a(self.from, self.to, self.edits);
+  }
 };
 
 // A block without an object.
@@ -137,6 +173,10 @@ struct MissingBlock {
   uint64_t index = 0;
   BlockId id = 0;
   uint64_t offset = 0, bytes = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.file_id, self.index, self.id, self.offset, self.bytes);
+  }
 };
 
 // Removes a closed staging file. Its only block replaces `missing`, if that is still in its place.
@@ -145,11 +185,17 @@ struct AdoptBlock {
   InodeId staged = 0;
   uint32_t crc32c = 0;  // of the bytes that the worker has read
   uint32_t millis = 0;  // that the copy took
+
+  static void Fields(auto& a, auto& self) {
+    a(self.missing, self.staged, self.crc32c, self.millis);
+  }
 };
 
 // Returns all blocks of a file to the backlog.
 struct RecopyFile {
   InodeId file_id = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.file_id); }
 };
 
 // Says whether the tool may have the source in safe mode. A higher `attempt` fences off each
@@ -160,6 +206,8 @@ struct SetCutover {
   // Safe mode has no fencing, so others are refused while a cutover is on, unless they take over.
   uint64_t owner = 0;
   bool take_over = false;
+
+  static void Fields(auto& a, auto& self) { a(self.attempt, self.on, self.owner, self.take_over); }
 };
 
 // Allows writes, if the whole log is replayed and only the files `left_out` are unfinished.
@@ -168,10 +216,14 @@ struct FinishMigration {
   // The last txid of the source, read in safe mode during this attempt. It only begins a segment.
   uint64_t frozen_txid = 0;
   std::vector<InodeId> left_out = {};  // they are deleted
+
+  static void Fields(auto& a, auto& self) { a(self.attempt, self.frozen_txid, self.left_out); }
 };
 
 // Deletes a part of what has arrived. Repeat it until the phase is kNone. Refused in a cutover.
-struct AbortMigration {};
+struct AbortMigration {
+  static void Fields(auto&, auto&) {}
+};
 
 using MigrationStep = std::variant<BeginMigration, ReplayEdits, AdoptBlock, RecopyFile, SetCutover,
                                    FinishMigration, AbortMigration>;
@@ -186,11 +238,17 @@ struct MigrationPage {
     std::string path;
     bool open = false;
     std::vector<MissingBlock> blocks = {};  // those that can be copied now
+
+    static void Fields(auto& a, auto& self) { a(self.id, self.path, self.open, self.blocks); }
   };
   Migration migration;
   bool unmirrored = false;  // the cluster has a mirror, which lacks the end of the migration
   std::vector<File> files = {};
   InodeId next = 0;  // 0: this is the last page
+
+  static void Fields(auto& a, auto& self) {
+    a(self.migration, self.unmirrored, self.files, self.next);
+  }
 };
 
 std::string EncodeRecord(const Migration& record);

@@ -23,6 +23,11 @@ struct Extent {
   uint32_t crc32c = 0;  // of the bytes [0, end) that the block had when this was stored
 
   uint64_t bytes() const { return end - start; }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.stamp, self.start, self.end);
+    a.Fixed(self.crc32c);
+  }
   friend bool operator==(const Extent&, const Extent&) = default;
 };
 
@@ -56,7 +61,46 @@ struct Object {
   // REQUIRES: tail.start <= bytes.
   Object ExtendedBy(Object tail) const;
 
+  // In commands and messages.
+  static void Fields(auto& a, auto& self) {
+    const bool has_start = HeadFields(a, self);
+    a(self.stamp, self.bytes, self.crc32c);
+    ExtraFields(a, has_start, self);
+  }
+  // With all its extents, in rows and block tokens.
+  static void WholeFields(auto&& a, auto& self) {
+    const bool has_start = HeadFields(a, self);
+    if (!self.exists()) return;
+    a(self.stamp, self.bytes);
+    a.Fixed(self.crc32c);
+    ExtraFields(a, has_start, self);
+    a.Require(!has_start || !self.base.empty());
+  }
   friend bool operator==(const Object&, const Object&) = default;
+
+ private:
+  // The first number has the volume, and above that a bit for each extra. So an object without
+  // extras has the encoding of earlier builds. Returns whether an extent list follows.
+  static bool HeadFields(auto& a, auto& self) {
+    constexpr uint64_t kUsualSums = uint64_t{1} << 32, kHasMd5 = kUsualSums << 1,
+                       kHasStart = kUsualSums << 2, kLost = kUsualSums << 3;
+    uint64_t head = self.volume | (self.usual_sums ? kUsualSums : 0) |
+                    (self.sums_md5.has_value() ? kHasMd5 : 0) | (self.start != 0 ? kHasStart : 0) |
+                    (self.lost ? kLost : 0);
+    a(head);
+    a.Assign(self.volume, static_cast<uint32_t>(head));
+    a.Assign(self.usual_sums, (head & kUsualSums) != 0);
+    a.Assign(self.lost, (head & kLost) != 0);
+    if ((head & kHasMd5) != 0) a.Assign(self.sums_md5, std::array<char, 16>());
+    a.Require(head < 2 * kLost && (head == 0 || self.exists()));
+    return (head & kHasStart) != 0;
+  }
+  static void ExtraFields(auto& a, bool has_start, auto& self) {
+    if (self.sums_md5.has_value()) a(*self.sums_md5);
+    if (!has_start) return;
+    a(self.start, self.base);
+    a.Require(self.start != 0 && self.IsWellFormed());
+  }
 };
 
 }  // namespace jfs::ns

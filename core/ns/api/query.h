@@ -80,6 +80,8 @@ struct DeadObjectId {
   uint64_t died = 0;  // the position of the mutation that took it from its block
   BlockId block = 0;
   uint64_t stamp = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.died, self.block, self.stamp); }
   friend auto operator<=>(const DeadObjectId&, const DeadObjectId&) = default;
 };
 

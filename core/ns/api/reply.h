@@ -27,6 +27,8 @@ struct Position {
   }
   constexpr uint16_t lineage() const { return static_cast<uint16_t>(packed >> 48); }
   constexpr uint64_t sequence() const { return packed & ((uint64_t{1} << 48) - 1); }
+
+  static void Fields(auto& a, auto& self) { a(self.packed); }
   friend constexpr auto operator<=>(const Position&, const Position&) = default;
 };
 
@@ -63,6 +65,23 @@ struct FileStatus {
   // See EncodeEncryptionInfo. Empty unless it is an encrypted file in a zone, and its path not raw.
   std::string encryption = {};
 
+  static void Fields(auto& a, auto& self) {
+    constexpr int kInZoneBit = 8, kPolicyShift = 4;
+    auto head = static_cast<uint8_t>(static_cast<int>(self.policy) << kPolicyShift |
+                                     (self.in_zone ? kInZoneBit : 0) | static_cast<int>(self.type));
+    a.Fixed(head);
+    a.Assign(self.policy, static_cast<StoragePolicy>(head >> kPolicyShift));
+    a.Assign(self.in_zone, (head & kInZoneBit) != 0);
+    a.Assign(self.type, static_cast<FileType>(head & (kInZoneBit - 1)));
+    a.Require(self.type == FileType::kDirectory || self.type == FileType::kFile);
+    if (self.in_zone) a(self.encryption);
+    AttributeFields(a, self);
+  }
+  // The row of a snapshot has these, too.
+  static void AttributeFields(auto& a, auto& self) {
+    a(self.name, self.length, self.mode, self.owner, self.group, self.mtime, self.atime,
+      self.replication, self.block_size, self.id, self.children, self.has_acl);
+  }
   friend bool operator==(const FileStatus&, const FileStatus&) = default;
 };
 
@@ -84,6 +103,10 @@ struct BlockLocations {
   bool captured = false;                        // its last block is a Capture
   std::optional<std::string> unstored_at = {};  // if that is not stored: Capture::writers
 
+  static void Fields(auto& a, auto& self) {
+    a(self.file_length, self.block_size, self.under_construction, self.blocks, self.first_offset,
+      self.last_block, self.last_block_complete, self.file_id, self.atime);
+  }
   friend bool operator==(const BlockLocations&, const BlockLocations&) = default;
 };
 
@@ -96,6 +119,7 @@ struct Listing {
   // ContinueRead.
   std::string passed = {};
 
+  static void Fields(auto& a, auto& self) { a(self.entries, self.remaining, self.locations); }
   friend bool operator==(const Listing&, const Listing&) = default;
 };
 
@@ -105,6 +129,10 @@ struct ContentSummary {
   TypeQuotas type_quotas = {};                // not encoded: answers to reads are not remembered
   SnapshotUsage snapshots = {};               // in addition to the counts above; not encoded
 
+  static void Fields(auto& a, auto& self) {
+    a(self.length, self.files, self.directories, self.space_consumed, self.name_quota,
+      self.space_quota);
+  }
   friend bool operator==(const ContentSummary&, const ContentSummary&) = default;
 };
 
@@ -115,12 +143,17 @@ struct QuotaUsage {
   TypeQuotas type_quotas = {};                // not encoded: answers to reads are not remembered
   SnapshotUsage snapshots = {};               // as in ContentSummary
 
+  static void Fields(auto& a, auto& self) {
+    a(self.names, self.space_consumed, self.name_quota, self.space_quota);
+  }
   friend bool operator==(const QuotaUsage&, const QuotaUsage&) = default;
 };
 
 struct LocatedStatus {
   FileStatus status;
   std::optional<BlockLocations> locations;  // only for a file
+
+  static void Fields(auto& a, auto& self) { a(self.status, self.locations); }
   friend bool operator==(const LocatedStatus&, const LocatedStatus&) = default;
 };
 
@@ -130,6 +163,8 @@ struct AppendPoint {
   std::optional<Block> last_block;
   uint64_t offset = 0;
   FileStatus status;
+
+  static void Fields(auto& a, auto& self) { a(self.last_block, self.offset, self.status); }
   friend bool operator==(const AppendPoint&, const AppendPoint&) = default;
 };
 
@@ -138,11 +173,15 @@ struct AclStatus {
   std::string owner, group;
   uint16_t mode = 0;              // with an access ACL, its group bits are the mask
   std::vector<AclEntry> entries;  // without owner, mask and others of the access ACL
+
+  static void Fields(auto& a, auto& self) { a(self.owner, self.group, self.mode, self.entries); }
   friend bool operator==(const AclStatus&, const AclStatus&) = default;
 };
 
 struct XAttrs {
   std::vector<XAttr> xattrs;  // by name
+
+  static void Fields(auto& a, auto& self) { a(self.xattrs); }
   friend bool operator==(const XAttrs&, const XAttrs&) = default;
 };
 
@@ -150,24 +189,35 @@ struct OpenFileList {
   struct File {
     InodeId id = 0;
     std::string path, holder, holder_address;
+
+    static void Fields(auto& a, auto& self) {
+      a(self.id, self.path, self.holder, self.holder_address);
+    }
     friend bool operator==(const File&, const File&) = default;
   };
   std::vector<File> files;
   bool more = false;
+
+  static void Fields(auto& a, auto& self) { a(self.files, self.more); }
   friend bool operator==(const OpenFileList&, const OpenFileList&) = default;
 };
 
 // The answer of calls that return true or false.
 struct Truth {
   bool value = false;
+
+  static void Fields(auto& a, auto& self) { a(self.value); }
   friend bool operator==(const Truth&, const Truth&) = default;
 };
 // There is no such file, and HDFS answers without a status or listing, not with an exception.
 struct Absent {
+  static void Fields(auto&, auto&) {}
   friend bool operator==(const Absent&, const Absent&) = default;
 };
 struct NewNamespace {
   NamespaceId id = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.id); }
   friend bool operator==(const NewNamespace&, const NewNamespace&) = default;
 };
 
@@ -177,6 +227,8 @@ struct Volume {
   uint32_t number = 0;
   std::string id;  // 16 random bytes
   std::string uri;
+
+  static void Fields(auto& a, auto& self) { a(self.number, self.id, self.uri); }
   friend bool operator==(const Volume&, const Volume&) = default;
 };
 // A volume, with what data servers need to know about it.
@@ -190,6 +242,10 @@ struct VolumeInfo {
   // rescue and recovery draws another one (BeginLineage::skip).
   uint64_t branch = 0;
   uint64_t origin = 0;  // the branch that created the volume
+
+  static void Fields(auto& a, auto& self) {
+    a(self.number, self.id, self.uri, self.namespaces, self.branch, self.origin);
+  }
   friend bool operator==(const VolumeInfo&, const VolumeInfo&) = default;
 };
 // What a cluster tells its successors, through the block store.
@@ -223,6 +279,8 @@ struct ClusterMode {
 struct StampGap {
   Position at;
   uint64_t before = 0, after = 0;  // the last stamp that was handed out
+
+  static void Fields(auto& a, auto& self) { a(self.at, self.before, self.after); }
   friend bool operator==(const StampGap&, const StampGap&) = default;
 };
 struct VolumeList {
@@ -230,6 +288,8 @@ struct VolumeList {
   struct Name {
     std::string name;  // present or former
     NamespaceId ns = 0;
+
+    static void Fields(auto& a, auto& self) { a(self.name, self.ns); }
     friend bool operator==(const Name&, const Name&) = default;
   };
   std::vector<Name> names;
@@ -240,17 +300,23 @@ struct VolumeList {
   uint64_t epoch = 0;               // likewise
   std::vector<StampGap> gaps = {};  // likewise
   uint64_t last_stamp = 0;          // at the position of this reply
+
+  static void Fields(auto& a, auto& self) { a(self.volumes, self.names); }
   friend bool operator==(const VolumeList&, const VolumeList&) = default;
 };
 struct NewStamps {
   uint64_t first = 0;
   uint32_t count = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.first, self.count); }
   friend bool operator==(const NewStamps&, const NewStamps&) = default;
 };
 struct DeadObjects {
   struct One {
     DeadObjectId id;
     Object object;
+
+    static void Fields(auto& a, auto& self) { a(self.id, self.object); }
     friend bool operator==(const One&, const One&) = default;
   };
   std::vector<One> objects;
@@ -259,6 +325,10 @@ struct DeadObjects {
   bool waits = false;      // the next row needs more log time
   uint32_t held = 0;       // rows that were left out because of a hold
   uint64_t holds = 0;      // changes when a hold ends or covers less
+
+  static void Fields(auto& a, auto& self) {
+    a(self.objects, self.last, self.more, self.waits, self.held, self.holds);
+  }
   friend bool operator==(const DeadObjects&, const DeadObjects&) = default;
 };
 
@@ -283,11 +353,18 @@ struct BlockState {
   bool IsCapturedIn(uint64_t bytes) const { return captured_bytes != 0 && bytes >= captured_bytes; }
   // Returns how many bytes of the block are in its object.
   uint64_t stored_bytes() const { return std::min(block.bytes, block.object.bytes); }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.file_id, self.ns, self.block, self.block.object, self.open, self.recovering,
+      self.writers, self.forced_stamp, self.forced_bytes);
+  }
   friend bool operator==(const BlockState&, const BlockState&) = default;
 };
 struct BlockRecoveries {
   std::vector<BlockState> blocks;
   InodeId next = 0;  // 0: this is the last page
+
+  static void Fields(auto& a, auto& self) { a(self.blocks, self.next); }
   friend bool operator==(const BlockRecoveries&, const BlockRecoveries&) = default;
 };
 struct BlockFaults {
@@ -297,10 +374,17 @@ struct BlockFaults {
     std::string path;
     Block block;  // only the id if a forced recovery has removed it
     BlockFault fault = BlockFault::kNone;
+
+    static void Fields(auto& a, auto& self) {
+      a(self.ns, self.file_id, self.path, self.block, self.block.object);
+      a.Choice(self.fault, BlockFault::kIncomplete);
+    }
     friend bool operator==(const One&, const One&) = default;
   };
   std::vector<One> blocks;  // without those of deleted files
   BlockId next = 0;         // 0: this is the last page
+
+  static void Fields(auto& a, auto& self) { a(self.blocks, self.next); }
   friend bool operator==(const BlockFaults&, const BlockFaults&) = default;
 };
 
@@ -311,6 +395,10 @@ struct UsedObjects {
     // Only set for the last extent of a block.
     InodeId file_id = 0;
     Object object = {};
+
+    static void Fields(auto& a, auto& self) {
+      a(self.block, self.stamp, self.file_id, self.object);
+    }
     friend bool operator==(const One&, const One&) = default;
   };
   std::vector<One> objects;
@@ -320,12 +408,15 @@ struct UsedObjects {
   // When this mutation was made, no other cluster had been recovered from the mirror of this one.
   // The greatest position: there is no mirror.
   Position alone;
+
+  static void Fields(auto& a, auto& self) { a(self.objects, self.next, self.moved, self.alone); }
   friend bool operator==(const UsedObjects&, const UsedObjects&) = default;
 };
 
 struct NewSnapshot {
   std::string path;
 
+  static void Fields(auto& a, auto& self) { a(self.path); }
   friend bool operator==(const NewSnapshot&, const NewSnapshot&) = default;
 };
 
@@ -352,6 +443,7 @@ struct SnapshotList {
   std::vector<One> snapshots = {};  // of that one, by name
   bool mirrored = false;            // the cluster has a current mirror
 
+  static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const SnapshotList&, const SnapshotList&) = default;
 };
 
@@ -360,6 +452,7 @@ struct SnapshotDiff {
   bool reversed = false;    // `from` is the later snapshot
   std::string cursor = {};  // empty: this is the last page
 
+  static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const SnapshotDiff&, const SnapshotDiff&) = default;
 };
 
@@ -369,6 +462,7 @@ struct EventPage {
   uint64_t first = 0, last = 0;
   std::vector<FileEvent> events = {};
 
+  static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const EventPage&, const EventPage&) = default;
 };
 
@@ -386,6 +480,12 @@ struct Capture {
   uint64_t last_stamp = 0;
 
   bool stored() const { return stored_bytes >= block.bytes; }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.snapshot, self.ns, self.file_id, self.replication, self.block);
+    Object::WholeFields(a, self.block.object);
+    a(self.stored_bytes, self.writers, self.last_stamp);
+  }
   friend bool operator==(const Capture&, const Capture&) = default;
 };
 
@@ -393,6 +493,7 @@ struct Captures {
   std::vector<Capture> captures;
   std::string next = {};  // empty: this is the last page
 
+  static void Fields(auto& a, auto& self) { a(self.captures, self.next); }
   friend bool operator==(const Captures&, const Captures&) = default;
 };
 
@@ -400,6 +501,7 @@ struct ZoneList {
   std::vector<Zone> zones;
   bool more = false;
 
+  static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const ZoneList&, const ZoneList&) = default;
 };
 
@@ -408,15 +510,20 @@ struct OldEdeks {
   uint64_t began = 0;           // these three are for ReplaceEdeks
   std::string from = {}, to = {};
 
+  static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const OldEdeks&, const OldEdeks&) = default;
 };
 
 // A MigrationPage (migration.h), as it is sent to the tool.
 struct EncodedMigration {
   std::string bytes;
+
+  static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const EncodedMigration&, const EncodedMigration&) = default;
 };
 
+// The index of an alternative is its number in retry rows, so add new ones at the end. An answer
+// needs no encoding if it is neither remembered nor sent to another server.
 using Value =
     std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
@@ -434,6 +541,14 @@ struct Reply {
   // in Append, and the id of the file. Both are empty if there is no such server.
   std::string server = {};
   InodeId file_id = 0;
+
+  static void Fields(auto& a, auto& self) {
+    auto number = static_cast<uint8_t>(self.code);
+    a.Fixed(number);
+    a.Assign(self.code, static_cast<Code>(number));
+    a(self.position, self.arguments, self.value);
+    if (a.Since(3, self.file_id != 0)) a(self.server, self.file_id);
+  }
   friend bool operator==(const Reply&, const Reply&) = default;
 };
 

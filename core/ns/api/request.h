@@ -1,6 +1,7 @@
 #ifndef CORE_NS_API_REQUEST_H_
 #define CORE_NS_API_REQUEST_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -50,6 +51,12 @@ struct CallId {
   std::string client;  // 16 bytes or empty
   int32_t call = -1;
   bool remembered() const { return !client.empty() && call >= 0; }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.client);
+    a.Choice(self.call, INT32_MAX);
+    a.Require(self.remembered());
+  }
   friend auto operator<=>(const CallId&, const CallId&) = default;
 };
 
@@ -59,6 +66,8 @@ struct Block {
   uint64_t bytes = 0;  // may be fewer than its object has, after a truncation
   // Part of the state and of the answers to reads. Commands and remembered answers do not have it.
   Object object = {};
+
+  static void Fields(auto& a, auto& self) { a(self.id, self.generation_stamp, self.bytes); }
   friend bool operator==(const Block&, const Block&) = default;
 };
 
@@ -71,6 +80,10 @@ struct Mkdirs {
   // The mode before the client's umask. If the parent has a default ACL, that ACL is used instead
   // of the umask.
   std::optional<uint16_t> unmasked = std::nullopt;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.mode, self.create_parent, self.unmasked);
+  }
 };
 
 // An EDEK that no other command has.
@@ -78,6 +91,8 @@ struct NewEdek {
   std::string key_name;
   Edek edek;
   uint64_t after = 0;  // the KMS was asked after the mutation at this packed position
+
+  static void Fields(auto& a, auto& self) { a(self.key_name, self.edek, self.after); }
 };
 
 struct Create {
@@ -96,6 +111,14 @@ struct Create {
   StoragePolicy policy = StoragePolicy::kNone;
   // The leader sets this. In an encryption zone, the answer is kKeyNeeded unless it fits.
   std::optional<NewEdek> key = std::nullopt;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.mode, self.client_name, self.flags, self.create_parent, self.replication,
+      self.block_size, self.unmasked, self.expired_lease);
+    if (a.Since(2, self.policy != StoragePolicy::kNone))
+      a.Choice(self.policy, StoragePolicy::kLast);
+    if (a.Since(3, self.key.has_value())) a(self.key);
+  }
 };
 
 // Opens an existing file for writing at its end.
@@ -107,6 +130,11 @@ struct Append {
   // The leader sets this: the data servers that will write the last block, separated by ','. The
   // first one stores it, and the others have a copy until then. Empty if there is none.
   std::string server = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.client_name, self.new_block, self.expired_lease);
+    if (a.Since(2, !self.server.empty())) a(self.server);
+  }
 };
 
 struct AddBlock {
@@ -116,6 +144,11 @@ struct AddBlock {
   std::optional<Block> previous;   // the file's last block with its final length
   uint32_t live_data_servers = 0;  // the number that the leader knows; 0 is refused, as in HDFS
   std::string server = {};         // as for Append
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.client_name, self.file_id, self.previous, self.live_data_servers);
+    if (a.Since(2, !self.server.empty())) a(self.server);
+  }
 };
 
 struct Complete {
@@ -123,6 +156,10 @@ struct Complete {
   std::string client_name;
   InodeId file_id = 0;
   std::optional<Block> last;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.client_name, self.file_id, self.last);
+  }
 };
 
 // Removes the last block, if it is `block`.
@@ -131,6 +168,10 @@ struct AbandonBlock {
   std::string path;
   std::string client_name;
   InodeId file_id = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.block, self.path, self.client_name, self.file_id);
+  }
 };
 
 // Records how many bytes of the block that is being written are safe.
@@ -139,17 +180,28 @@ struct Fsync {
   std::string client_name;
   InodeId file_id = 0;
   std::optional<uint64_t> last_block_length;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.client_name, self.file_id, self.last_block_length);
+  }
 };
 
 // For a writer whose pipeline lost a data server: the block continues with a new generation stamp.
 struct UpdateBlockForPipeline {
   Block block;
   std::string client_name;
+
+  static void Fields(auto& a, auto& self) { a(self.block, self.client_name); }
 };
 struct UpdatePipeline {
   std::string client_name;
   Block old_block, new_block;
   std::string server = {};  // those that write the block from now on, as for Append
+
+  static void Fields(auto& a, auto& self) {
+    a(self.client_name, self.old_block, self.new_block);
+    if (a.Since(2, !self.server.empty())) a(self.server);
+  }
 };
 
 // Takes the file away from its writer and closes it. If that is not possible yet, starts what is
@@ -157,6 +209,8 @@ struct UpdatePipeline {
 struct RecoverLease {
   std::string path;
   std::string client_name;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.client_name); }
 };
 
 struct Truncate {
@@ -164,22 +218,35 @@ struct Truncate {
   uint64_t new_length = 0;
   std::string client_name;
   LeaseId expired_lease = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.new_length, self.client_name, self.expired_lease);
+  }
 };
 
 struct Concat {
   std::string target;
   std::vector<std::string> sources;
+
+  static void Fields(auto& a, auto& self) { a(self.target, self.sources); }
 };
 
 struct SetReplication {
   std::string path;
   uint32_t replication = 1;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.replication); }
 };
 
 // kNone removes the inode's own policy.
 struct SetStoragePolicy {
   std::string path;
   StoragePolicy policy = StoragePolicy::kNone;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path);
+    a.Choice(self.policy, StoragePolicy::kLast);
+  }
 };
 
 // Quotas of single storage types, in bytes. The key is the number of the type in Hadoop's protocol.
@@ -193,25 +260,40 @@ struct SetQuota {
   int64_t names = kUnchanged;  // files and directories, the directory itself included
   int64_t space = kUnchanged;  // bytes times replication
   uint8_t storage_type = 0;    // not 0: `space` is the quota of this type, see TypeQuotas
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.names, self.space);
+    if (a.Since(2, self.storage_type != 0)) a.Choice(self.storage_type, kLastStorageType);
+  }
 };
 
 struct ModifyAclEntries {
   std::string path;
   std::vector<AclEntry> entries;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.entries); }
 };
 struct RemoveAclEntries {
   std::string path;
   std::vector<AclEntry> entries;  // their permissions are ignored
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.entries); }
 };
 struct RemoveDefaultAcl {
   std::string path;
+
+  static void Fields(auto& a, auto& self) { a(self.path); }
 };
 struct RemoveAcl {
   std::string path;
+
+  static void Fields(auto& a, auto& self) { a(self.path); }
 };
 struct SetAcl {
   std::string path;
   std::vector<AclEntry> entries;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.entries); }
 };
 
 struct SetXAttr {
@@ -219,15 +301,21 @@ struct SetXAttr {
   std::string path;
   XAttr xattr;
   uint32_t flags = kCreate | kReplace;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.xattr, self.flags); }
 };
 struct RemoveXAttr {
   std::string path;
   XAttrName name;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.name); }
 };
 
 // Switches safe mode on or off. In safe mode all changes of the tree are refused. Superuser only.
 struct SetSafeMode {
   bool on = false;
+
+  static void Fields(auto& a, auto& self) { a(self.on); }
 };
 
 // The outcome of a recursive permission check (subtree_check.h). Only the leader puts one into a
@@ -237,6 +325,8 @@ struct SubtreeVerdict {
   InodeId denied = 0;       // the first directory that denies access; 0: none
   std::string entry = {};   // if its sticky bit denies it: the entry of another user
   SnapshotId snapshot = 0;  // in which `top` was checked; only for reads
+
+  static void Fields(auto& a, auto& self) { a(self.top, self.denied, self.entry); }
   friend bool operator==(const SubtreeVerdict&, const SubtreeVerdict&) = default;
 };
 
@@ -244,12 +334,19 @@ struct Delete {
   std::string path;
   bool recursive = false;
   SubtreeVerdict subtree = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.recursive);
+    if (a.Since(2, self.subtree.top != 0)) a(self.subtree);
+  }
 };
 
 // The old call. It answers false where rename2 throws an exception.
 struct Rename {
   std::string source;
   std::string target;
+
+  static void Fields(auto& a, auto& self) { a(self.source, self.target); }
 };
 
 struct Rename2 {
@@ -258,23 +355,34 @@ struct Rename2 {
   bool overwrite = false;
   bool to_trash = false;
   SubtreeVerdict subtree = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.source, self.target, self.overwrite, self.to_trash);
+    if (a.Since(2, self.subtree.top != 0)) a(self.subtree);
+  }
 };
 
 struct SetTimes {
   std::string path;
   std::optional<WallMillis> mtime;  // unset: unchanged
   std::optional<WallMillis> atime;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.mtime, self.atime); }
 };
 
 struct SetPermission {
   std::string path;
   uint16_t mode = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.mode); }
 };
 
 struct SetOwner {
   std::string path;
   std::optional<std::string> user;  // unset: unchanged
   std::optional<std::string> group;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.user, self.group); }
 };
 
 // ---- Mutating calls of the jindo protocol ----
@@ -290,12 +398,19 @@ struct ImportFile {
   uint32_t replication = 1;
   uint64_t block_size = 128 << 20;
   uint64_t length = 0;  // it is split into blocks of block_size
+
+  static void Fields(auto& a, auto& self) {
+    a(self.path, self.mode, self.user, self.group, self.mtime, self.atime, self.replication,
+      self.block_size, self.length);
+  }
 };
 
 // Creates a namespace, if none has or had this name, and returns its id. The leader proposes it
 // from its configuration.
 struct CreateNamespace {
   std::string name;
+
+  static void Fields(auto& a, auto& self) { a(self.name); }
 };
 
 // ---- Calls of data servers, only for superusers ----
@@ -308,6 +423,11 @@ struct OpenVolume {
   std::string uri;
   std::string id;  // 16 random bytes
   NamespaceId ns = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.uri, self.id);
+    if (a.Since(2, self.ns != 0)) a(self.ns);
+  }
 };
 
 // Hands out stamps for new objects.
@@ -318,6 +438,8 @@ struct ReserveStamps {
   // state then forgets all but the last kKeptGaps.
   static constexpr uint32_t kConfirmGaps = 0, kKeptGaps = 32;
   uint32_t count = 1;
+
+  static void Fields(auto& a, auto& self) { a(self.count); }
 };
 
 // Reports that all bytes of the block at the end of an open file are in the store. Without an
@@ -329,6 +451,10 @@ struct StoreBlock {
   BlockId block = 0;
   uint64_t generation_stamp = 0;
   Object object;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.file_id, self.block, self.generation_stamp, self.object);
+  }
 };
 
 // Ends the recovery of a file's last block, and closes the file. The object has the replica that
@@ -346,6 +472,13 @@ struct EndBlockRecovery {
   // The replicas that may have more acknowledged bytes are unreachable or corrupt. The namespace
   // records that as BlockFault::kIncomplete.
   bool forced = false;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.file_id, self.block, self.object);
+    if (a.Since(2, !self.server.empty())) a(self.server);
+    if (a.Since(3, self.generation_stamp != 0)) a(self.generation_stamp);
+    if (a.Since(4, self.forced)) a(self.forced);
+  }
 };
 
 // What is known to be wrong with a block. The numbers are stored.
@@ -363,21 +496,32 @@ struct MarkBlock {
   BlockId block = 0;
   uint64_t stamp = 0;  // of the object
   BlockFault fault = BlockFault::kNone;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.file_id, self.block, self.stamp);
+    a.Choice(self.fault, BlockFault::kIncomplete);
+  }
 };
 
 // Reports that these objects are deleted from the store.
 struct ForgetObjects {
   std::vector<DeadObjectId> objects;
+
+  static void Fields(auto& a, auto& self) { a(self.objects); }
 };
 
 // ---- Commands that the leader proposes by itself ----
 
 // Only carries log time forward. The leader sends it while something can expire.
-struct Advance {};
+struct Advance {
+  static void Fields(auto&, auto&) {}
+};
 
 // Removes the next rows of deleted subtrees and snapshots, at most `max_rows`.
 struct FinishDeletes {
   uint32_t max_rows = 1000;
+
+  static void Fields(auto& a, auto& self) { a(self.max_rows); }
 };
 
 // Ends a lease that the leader found past its hard limit. The files that the holder has open are
@@ -387,6 +531,11 @@ struct ReleaseLease {
   std::string holder;
   LeaseId lease = 0;
   uint64_t max_files = 0;  // only so many, those with the lowest ids; 0: all
+
+  static void Fields(auto& a, auto& self) {
+    a(self.holder, self.lease);
+    if (a.Since(2, self.max_files != 0)) a(self.max_files);
+  }
 };
 
 // Sets the access time of a file that was read. Does nothing if `path` no longer leads to that
@@ -394,6 +543,8 @@ struct ReleaseLease {
 struct SetAccessTime {
   std::string path;
   InodeId file_id = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.file_id); }
 };
 
 // The versions of the namespace's semantics. All masters must apply a command alike, so a cluster
@@ -422,6 +573,15 @@ inline constexpr uint64_t kNewestRules = kZoneRules;
 // in safe mode.
 struct FinalizeUpgrade {
   uint64_t rules = kNewestRules;
+
+  static void Fields(auto& a, auto& self) {
+    // The version byte is the only field.
+    a.Since(2, self.rules > kIsolationRules);
+    a.Since(3, self.rules > kAuthorityRules);
+    a.Since(4, self.rules > kExtentRules);
+    a.Since(5, self.rules > kSnapshotRules);
+    a.Assign(self.rules, kIsolationRules + a.version() - 1);
+  }
 };
 
 // What a site may change from kAuthorityRules on. The defaults are those of HDFS.
@@ -434,6 +594,13 @@ struct SitePolicy {
   // Normalized paths in ascending order. Unless they are empty, they cannot be deleted or renamed.
   std::vector<std::string> protected_directories = {};
   bool protects_subdirectories = false;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.max_xattrs, self.max_xattr_bytes, self.max_objects, self.checks_permissions,
+      self.owners_set_quotas, self.protected_directories, self.protects_subdirectories);
+    const auto& paths = self.protected_directories;
+    for (size_t i = 1; i < paths.size(); ++i) a.Require(paths[i - 1] <= paths[i]);
+  }
   friend bool operator==(const SitePolicy&, const SitePolicy&) = default;
 };
 
@@ -454,6 +621,25 @@ struct SetLimits {
   // These are encoded from kSnapshotRules on.
   uint32_t max_snapshots = 65536;              // of one directory
   uint64_t event_bytes = uint64_t{256} << 20;  // of the event log
+
+  static void Fields(auto& a, auto& self) {
+    FirstFields(a, self);
+    if (a.Since(2, self.rules != kFirstRules)) a(self.rules);
+    // Versions 3, 4, 6 and 8 only keep older masters from misreading that number.
+    a.Since(3, self.rules > kExactRules);
+    a.Since(4, self.rules > kIsolationRules);
+    if (a.Since(5, self.site != SitePolicy())) a(self.site);
+    a.Since(6, self.rules > kAuthorityRules);
+    if (a.Since(7, self.rules > kExtentRules)) a(self.max_snapshots, self.event_bytes);
+    a.Since(8, self.rules > kSnapshotRules);
+  }
+  // The row of the limits begins with these, too.
+  static void FirstFields(auto& a, auto& self) {
+    a(self.retry_cache_bytes, self.retry_cache_millis, self.max_name_bytes,
+      self.max_path_characters, self.max_path_depth, self.max_directory_items,
+      self.max_blocks_per_file, self.min_block_size, self.min_replication, self.max_replication,
+      self.access_time_precision_millis);
+  }
   friend bool operator==(const SetLimits&, const SetLimits&) = default;
 };
 
@@ -464,17 +650,29 @@ struct SetMirror {
   uint64_t outbox_bytes = uint64_t{1} << 30;
   // The journal of the mirror is to be the log of this cluster (MirrorRecord::whole).
   bool whole = false;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.on, self.outbox_bytes);
+    if (a.Since(2, self.whole)) a(self.whole);
+  }
 };
 
 // Reports that the mirror has all mutations up to this one.
 struct MirrorProgress {
   uint64_t sequence = 0;
   std::optional<uint64_t> floor = {};  // see MirrorRecord
+
+  static void Fields(auto& a, auto& self) {
+    a(self.sequence);
+    if (a.Since(2, self.floor.has_value())) a(self.floor);
+  }
 };
 
 // Reports that the backfill that began with this mutation is complete: the mirror has everything.
 struct FinishBackfill {
   uint64_t begins = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.begins); }
 };
 
 // ---- Recovery from a mirror, proposed by the leader (docs/internals/formats/state.md, "Recovery")
@@ -494,6 +692,12 @@ struct BeginRecovery : outbox::Carried {
   uint64_t checkpoint_chain = 0;
   // Only from a bucket: where the mirror has this state. Only the loader knows what the bytes mean.
   std::string slot = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.cluster, self.lineage, self.last, self.chain, self.checkpoint, self.checkpoint_chain);
+    Carried::Fields(a, self);
+    if (a.Since(2, !self.slot.empty())) a(self.slot);
+  }
   friend bool operator==(const BeginRecovery&, const BeginRecovery&) = default;
 };
 
@@ -504,10 +708,14 @@ struct LoadRows {
   struct Row {
     std::string key;
     std::optional<std::string> value;  // unset: the row is removed
+
+    static void Fields(auto& a, auto& self) { a(self.key, self.value); }
     friend bool operator==(const Row&, const Row&) = default;
   };
   std::string from, to;
   std::vector<Row> rows;
+
+  static void Fields(auto& a, auto& self) { a(self.from, self.to, self.rows); }
 };
 
 // Ends the loading. With `ok`, the leader has loaded and recounted everything. The tree is then
@@ -517,6 +725,8 @@ struct LoadRows {
 struct FinishRecovery {
   bool ok = false;
   std::string reason;
+
+  static void Fields(auto& a, auto& self) { a(self.ok, self.reason); }
 };
 
 // Says that a cluster has held the fence of a mirror. Of two titles for one place, the one with the
@@ -524,6 +734,8 @@ struct FinishRecovery {
 struct FencingToken {
   uint64_t place = 0;     // differs between a mirror and its copy; 0: no title
   uint64_t revision = 0;  // of the fence
+
+  static void Fields(auto& a, auto& self) { a(self.place, self.revision); }
   friend bool operator==(const FencingToken&, const FencingToken&) = default;
 };
 
@@ -537,6 +749,12 @@ struct ClaimRecovered {
   // Both are set from kAuthorityRules on.
   uint64_t skip = 0;  // as in BeginLineage
   FencingToken fencing_token = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.lineage, self.mirror_on, self.outbox_bytes);
+    if (a.Since(2, self.whole)) a(self.whole);
+    if (a.Since(3, self.skip != 0)) a(self.skip, self.fencing_token);
+  }
 };
 
 // ---- A new cluster with the state of an earlier one ----
@@ -551,19 +769,25 @@ struct ClaimRecovered {
 // The mirror belongs to the earlier cluster. It stays as it is, and becomes stale.
 struct BeginLineage {
   uint64_t skip = 0;  // how many ids to leave out, at most kMostSkipped
+
+  static void Fields(auto& a, auto& self) { a(self.skip); }
 };
 inline constexpr uint64_t kMostSkipped = uint64_t{1} << 46;
 
 // ---- Administration ----
 
 // Ends the use of the mirror. The mirror keeps what it has. Superuser only.
-struct DisableMirror {};
+struct DisableMirror {
+  static void Fields(auto&, auto&) {}
+};
 
 // Gives a namespace another name. Everything in it stays as it is. The old name goes on leading to
 // it, and no other namespace can get that name. Answers false if this was done before. Superuser
 // only.
 struct RenameNamespace {
   std::string from, to;
+
+  static void Fields(auto& a, auto& self) { a(self.from, self.to); }
 };
 
 // Begins to build the mirror anew, from the state as it is now and all changes from here on. This
@@ -574,12 +798,18 @@ struct BeginBackfill {
   std::string replaces;
   // The leader begins by itself, which it may do only if the mirror is stale.
   bool only_if_stale = false;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.outbox_bytes, self.replaces, self.only_if_stale);
+  }
 };
 
 // Reports that an operator has copied all objects of a volume to another place. Superuser only.
 struct MoveVolume {
   uint32_t number = 0;
   std::string uri;
+
+  static void Fields(auto& a, auto& self) { a(self.number, self.uri); }
 };
 
 // Keeps garbage collection from deleting objects that a backup or an undelete needs: those that
@@ -589,6 +819,8 @@ struct HoldObjects {
   uint64_t id = 0;      // random
   uint64_t since = 0;   // a packed Position; 0 also holds what is garbage already
   uint64_t millis = 0;  // from now on; 0 releases the hold
+
+  static void Fields(auto& a, auto& self) { a(self.id, self.since, self.millis); }
 };
 // The hold with which a cluster keeps the promises of its predecessors. It also covers objects that
 // the cluster has never known. From kAuthorityRules on, only a release shortens it.
@@ -601,6 +833,8 @@ inline constexpr uint64_t kAllHolds = UINT64_MAX;
 // Reports that the leader has taken the mirror at a new place.
 struct SetFencingToken {
   FencingToken fencing_token;
+
+  static void Fields(auto& a, auto& self) { a(self.fencing_token); }
 };
 
 // Reports that another cluster has taken the block store or the mirror. It is ignored if an
@@ -608,11 +842,15 @@ struct SetFencingToken {
 struct Supersede {
   uint64_t epoch = 0;
   bool mirror_lost = false;
+
+  static void Fields(auto& a, auto& self) { a(self.epoch, self.mirror_lost); }
 };
 
 // An operator chooses a superseded cluster, which owns its block store again. If it has lost its
 // mirror, that becomes stale.
-struct Reinstate {};
+struct Reinstate {
+  static void Fields(auto&, auto&) {}
+};
 
 // The replicated settings of a cluster, by name (core/node/raft/settings_agreement.h).
 using Settings = std::map<std::string, uint64_t, std::less<>>;
@@ -630,12 +868,16 @@ inline constexpr char kWaitSetting[] = "whether responses wait for the mirror";
 inline constexpr char kAuthorSetting[] = "author";
 struct SetSettings {
   Settings settings;
+
+  static void Fields(auto& a, auto& self) { a(self.settings); }
 };
 
 // Reports an object that no file has, but an earlier moment may need. It becomes garbage.
 struct DiscardObject {
   BlockId block = 0;
   Object object;
+
+  static void Fields(auto& a, auto& self) { a(self.block, self.object); }
 };
 
 // ---- Snapshots ----
@@ -644,31 +886,43 @@ struct DiscardObject {
 struct AllowSnapshots {
   std::string path;
   bool allow = true;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.allow); }
 };
 
 struct CreateSnapshot {
   std::string path;
   std::string name;  // empty: one is made of the time
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.name); }
 };
 
 struct DeleteSnapshot {
   std::string path, name;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.name); }
 };
 
 // A renamed snapshot no longer belongs to the schedule that has taken it.
 struct RenameSnapshot {
   std::string path, name, new_name;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.name, self.new_name); }
 };
 
 // Replaces the schedule of a snapshottable directory. For its owner.
 struct ScheduleSnapshots {
   std::string path;
   SnapshotSchedule schedule;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.schedule); }
 };
 
 // Takes a scheduled snapshot if it is due, and then deletes the oldest. The leader proposes it.
 struct RunSchedule {
   InodeId root = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.root); }
 };
 
 // Reports that a data server has stored the bytes of a Capture. An object that comes too late
@@ -678,6 +932,10 @@ struct StoreCapture {
   SnapshotId snapshot = 0;
   uint64_t last_stamp = 0;  // as the server knew it when it chose the bytes
   Object object;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.block, self.snapshot, self.last_stamp, self.object);
+  }
 };
 
 // ---- Encryption zones, only for superusers ----
@@ -686,6 +944,8 @@ struct StoreCapture {
 struct CreateZone {
   std::string path;
   ZoneKey key;
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.key); }
 };
 
 // Starts or cancels the re-encryption of the zone at `path`. The answer to a start is kKeyNeeded
@@ -694,6 +954,8 @@ struct ReencryptZone {
   std::string path;
   bool start = true;
   std::string key_name = {}, version = {};
+
+  static void Fields(auto& a, auto& self) { a(self.path, self.start, self.key_name, self.version); }
 };
 
 // Records one page of a re-encryption, unless that has ended or its cursor is no longer `from`.
@@ -702,12 +964,18 @@ struct ReplaceEdeks {
   struct One {
     InodeId file_id = 0;
     Edek before, after;
+
+    static void Fields(auto& a, auto& self) { a(self.file_id, self.before, self.after); }
   };
   InodeId zone = 0;
   uint64_t began = 0;    // as in Reencryption
   std::string from, to;  // an empty `to` completes it
   std::vector<One> files = {};
   uint64_t failures = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.zone, self.began, self.from, self.to, self.files, self.failures);
+  }
 };
 
 // One step of a migration from HDFS (migration.h). Superuser only. Each step may be repeated.
@@ -716,6 +984,11 @@ struct Migrate {
   Step step = Step::kBegin;
   uint64_t id = 0;             // Migration::id; ignored by kBegin
   std::string arguments = {};  // as the tool has encoded them
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.step, Step::kAbort);
+    a(self.id, self.arguments);
+  }
 };
 
 using Operation = std::variant<

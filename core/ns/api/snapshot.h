@@ -18,6 +18,7 @@ struct SnapshotRange {
   uint64_t root = 0;  // inode id
   SnapshotId first = 0, last = 0;
 
+  static void Fields(auto& a, auto& self) { a(self.root, self.first, self.last); }
   friend auto operator<=>(const SnapshotRange&, const SnapshotRange&) = default;
 };
 
@@ -33,6 +34,11 @@ struct SnapshotTrace {
   // extended attributes, and truncations. Only differences between two values have a meaning.
   uint64_t digest = 0;
 
+  // Rows leave it out if it is all zero, so that is no valid encoding.
+  static void Fields(auto& a, auto& self) {
+    a(self.moved, self.snapshot_set, self.digest);
+    a.Require(self != SnapshotTrace());
+  }
   friend bool operator==(const SnapshotTrace&, const SnapshotTrace&) = default;
 };
 
@@ -51,6 +57,10 @@ struct SnapshotUsage {
     space += factor * other.space;
   }
   uint64_t names() const { return directories + files; }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.directories, self.files, self.bytes, self.space);
+  }
   friend bool operator==(const SnapshotUsage&, const SnapshotUsage&) = default;
 };
 
@@ -65,6 +75,12 @@ struct SnapshotCounts {
     snapshots += static_cast<uint64_t>(int64_t{sign}) * other.snapshots;
     usage.Add(other.usage, sign);
   }
+
+  // Rows leave it out if it is all zero, so that is no valid encoding.
+  static void Fields(auto& a, auto& self) {
+    a(self.roots, self.snapshots, self.usage);
+    a.Require(self != SnapshotCounts());
+  }
   friend bool operator==(const SnapshotCounts&, const SnapshotCounts&) = default;
 };
 
@@ -72,6 +88,7 @@ struct SnapshotSchedule {
   uint32_t every_seconds = 0;  // 0: there is no schedule
   uint32_t keep = 0;           // how many of its snapshots stay
 
+  static void Fields(auto& a, auto& self) { a(self.every_seconds, self.keep); }
   friend bool operator==(const SnapshotSchedule&, const SnapshotSchedule&) = default;
 };
 

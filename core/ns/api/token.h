@@ -19,6 +19,9 @@ struct TokenIdentifier {
   // These are only for clients. Log time decides when a token ends.
   WallMillis issued, last;
 
+  static void Fields(auto& a, auto& self) {
+    a(self.id, self.owner, self.renewer, self.real_user, self.issued, self.last);
+  }
   friend bool operator==(const TokenIdentifier&, const TokenIdentifier&) = default;
 };
 
@@ -26,6 +29,7 @@ struct Token {
   TokenIdentifier identifier;
   std::string password;
 
+  static void Fields(auto& a, auto& self) { a(self.identifier, self.password); }
   friend bool operator==(const Token&, const Token&) = default;
 };
 
@@ -33,6 +37,7 @@ struct Token {
 struct TokenExpiry {
   WallMillis at;
 
+  static void Fields(auto& a, auto& self) { a(self.at); }
   friend bool operator==(const TokenExpiry&, const TokenExpiry&) = default;
 };
 
@@ -43,17 +48,25 @@ struct IssueToken {
   std::string password;       // random bytes of the leader
   uint64_t renew_millis = 0;  // it expires after so much log time, unless it is renewed
   uint64_t max_millis = 0;    // no renewal keeps it for longer
+
+  static void Fields(auto& a, auto& self) {
+    a(self.owner, self.renewer, self.real_user, self.password, self.renew_millis, self.max_millis);
+  }
 };
 
 // Lets a token live for `renew_millis` from now. Only for its renewer.
 struct RenewToken {
   Token token;
   uint64_t renew_millis = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.token, self.renew_millis); }
 };
 
 // Ends a token. Only for its owner and its renewer.
 struct CancelToken {
   TokenIdentifier identifier;
+
+  static void Fields(auto& a, auto& self) { a(self.identifier); }
 };
 
 // Asks for a token with its password, to check a login. Only a master itself may ask this.

@@ -20,12 +20,19 @@ enum class XAttrNamespace : uint8_t {
 struct XAttrName {
   XAttrNamespace space = XAttrNamespace::kUser;
   std::string name;
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.space, XAttrNamespace::kRaw);
+    a(self.name);
+  }
   friend auto operator<=>(const XAttrName&, const XAttrName&) = default;
 };
 
 struct XAttr {
   XAttrName name;
   std::string value;
+
+  static void Fields(auto& a, auto& self) { a(self.name, self.value); }
   friend auto operator<=>(const XAttr&, const XAttr&) = default;
 };
 

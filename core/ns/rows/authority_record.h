@@ -23,6 +23,11 @@ struct AuthorityRecord {
   FencingToken fenced = {};         // the claim with which its recovery ended
   FencingToken kept = {};           // of the mirror that it keeps
   std::vector<StampGap> gaps = {};  // the last few, the oldest first
+
+  static void Fields(auto& a, auto& self) {
+    a(self.changes, self.superseded, self.mirror_lost, self.epoch, self.fenced, self.kept,
+      self.gaps);
+  }
   friend bool operator==(const AuthorityRecord&, const AuthorityRecord&) = default;
 };
 

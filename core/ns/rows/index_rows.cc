@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "core/base/archive.h"
 #include "core/base/codec.h"
 #include "core/base/status_macros.h"
-#include "core/ns/api/codec_fields.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
 
@@ -61,7 +61,7 @@ std::string EncodeTotals(const RecursiveTotals& below) {
        {below.directories, below.files, below.bytes, below.space, below.restricted}) {
     out.Varint(number);
   }
-  if (below.snapshots != SnapshotCounts()) SnapshotCountsFields(Out(&out), below.snapshots);
+  if (below.snapshots != SnapshotCounts()) OutArchive{&out}(below.snapshots);
   return value;
 }
 
@@ -71,7 +71,7 @@ absl::StatusOr<RecursiveTotals> ReadTotalsBelow(const kv::View& view, InodeId di
   if (!value.has_value()) return RecursiveTotals{};
   Decoder in(*value);
   RecursiveTotals below{in.Varint(), in.Varint(), in.Varint(), in.Varint(), in.Varint()};
-  if (!in.rest().empty()) SnapshotCountsFields(In(&in), below.snapshots);
+  if (!in.rest().empty()) InArchive{&in}(below.snapshots);
   if (!in.Done()) return CorruptRow(key);
   return below;
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "core/base/codec.h"
+#include "core/base/archive.h"
 #include "core/base/status_macros.h"
 #include "core/ns/rows/keys.h"
 
@@ -11,14 +11,6 @@ namespace jfs::ns {
 namespace {
 
 constexpr uint8_t kMirrorVersion = 1;
-// Only the mirror of a backfill has this version, so that older software can open other stores.
-constexpr uint8_t kFilledVersion = 2;
-// The same for the journal of a whole cluster.
-constexpr uint8_t kWholeVersion = 3;
-// The same for the mirror of an earlier cluster.
-constexpr uint8_t kForeignVersion = 4;
-// The same for a mirror with a floor.
-constexpr uint8_t kFloorVersion = 5;
 
 // Returns whether keys with this prefix go on with the id of an inode.
 bool BeginsWithInode(Prefix prefix) {
@@ -55,59 +47,14 @@ bool BeginsWithInode(Prefix prefix) {
   return false;
 }
 
-uint8_t VersionOfMirror(const MirrorRecord& record) {
-  if (record.floor.has_value()) return kFloorVersion;
-  if (record.whole) return kWholeVersion;
-  if (record.foreign) return kForeignVersion;
-  return record.begins != 0 ? kFilledVersion : kMirrorVersion;
-}
-
 }  // namespace
 
 std::string EncodeRecord(const MirrorRecord& record) {
-  std::string bytes;
-  Encoder out(&bytes);
-  const uint8_t version = VersionOfMirror(record);
-  out.U8(version);
-  out.U8(static_cast<uint8_t>(record.state));
-  out.Varint(record.cap_bytes);
-  out.Varint(record.mirrored);
-  out.Varint(record.last);
-  out.U64(record.chain);
-  if (version != kMirrorVersion) {
-    out.Varint(record.begins);
-    out.Varint(record.new_inodes);
-    out.Varint(record.before);
-    out.Bytes(record.replaces);
-  }
-  if (version == kFloorVersion) out.Varint(*record.floor);
-  return bytes;
+  return EncodeVersioned(kMirrorVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, MirrorRecord* record) {
-  Decoder in(bytes);
-  const uint8_t version = in.U8();
-  record->whole = version == kWholeVersion;
-  record->foreign = version == kForeignVersion;
-  const bool filled = version >= kFilledVersion && version <= kFloorVersion;
-  if (version != kMirrorVersion && !filled) in.Fail();
-  const uint8_t state = in.U8();
-  if (state > static_cast<uint8_t>(filled ? MirrorState::kFilling : MirrorState::kStale)) in.Fail();
-  record->state = static_cast<MirrorState>(state);
-  record->cap_bytes = in.Varint();
-  record->mirrored = in.Varint();
-  record->last = in.Varint();
-  record->chain = in.U64();
-  if (filled) {
-    record->begins = in.Varint();
-    record->new_inodes = in.Varint();
-    record->before = in.Varint();
-    record->replaces = in.Bytes();
-    if (record->begins == 0 && version == kFilledVersion) in.Fail();
-  }
-  record->floor = version == kFloorVersion ? std::optional(in.Varint()) : std::nullopt;
-  if (record->foreign && record->state != MirrorState::kStale) in.Fail();
-  return in.Done();
+  return DecodeVersioned(kMirrorVersion, bytes, record);
 }
 
 bool IsMirrored(std::string_view key) {

@@ -60,6 +60,24 @@ struct MirrorRecord {
   bool IsFallingBehind(uint64_t outbox_bytes) const {
     return recording() && !whole && mirrored < last && outbox_bytes > cap_bytes / 2;
   }
+
+  static void Fields(auto& a, auto& self) {
+    // The version says which of these there is. All from 2 on have the fields of a backfill.
+    const bool later = a.Since(2, self.begins != 0);
+    a.Since(3, self.whole);
+    a.Since(4, self.foreign && !self.whole);
+    a.Assign(self.whole, a.version() == 3);
+    a.Assign(self.foreign, a.version() == 4);
+    a.Choice(self.state, later ? MirrorState::kFilling : MirrorState::kStale);
+    a.Require(!self.foreign || self.state == MirrorState::kStale);
+    a(self.cap_bytes, self.mirrored, self.last);
+    a.Fixed(self.chain);
+    if (later) a(self.begins, self.new_inodes, self.before, self.replaces);
+    if (!a.Since(5, self.floor.has_value())) return;
+    uint64_t position = self.floor.value_or(0);
+    a(position);
+    a.Assign(self.floor, position);
+  }
   friend bool operator==(const MirrorRecord&, const MirrorRecord&) = default;
 };
 

@@ -2,21 +2,16 @@
 
 #include <algorithm>
 
+#include "core/base/archive.h"
 #include "core/base/codec.h"
 #include "core/base/hash.h"
 #include "core/ns/api/codec.h"
-#include "core/ns/api/codec_fields.h"
 
 namespace jfs::ns {
 namespace {
 
-// The version of all records, except of blocks that have an object, renamed namespaces, and bound
-// volumes.
+// The first version of all records.
 constexpr uint8_t kRecordVersion = 2;
-constexpr uint8_t kStoredBlockVersion = 3;
-constexpr uint8_t kRenamedNamespaceVersion = 3;
-constexpr uint8_t kSettingsNamespaceVersion = 4;
-constexpr uint8_t kBoundVolumeVersion = 3;
 // First byte after the version of an entry.
 constexpr uint8_t kDirectoryEntry = 1;
 constexpr uint8_t kFileEntry = 2;
@@ -74,10 +69,12 @@ void GetBlock(Decoder& in, Block* block) {
   block->bytes = in.Varint();
 }
 
-void PutObject(const Object& object, Encoder& out) { WholeObjectFields(Out(&out), object); }
+void PutObject(const Object& object, Encoder& out) {
+  Object::WholeFields(OutArchive(&out), object);
+}
 
 void GetObject(Decoder& in, Object* object) {
-  WholeObjectFields(In(&in), *object);
+  Object::WholeFields(InArchive(&in), *object);
   if (object->lost) in.Fail();
 }
 
@@ -142,16 +139,6 @@ StoragePolicy GetPolicy(Decoder& in) {
   return static_cast<StoragePolicy>(id);
 }
 
-template <typename Archive, typename T>
-void TraceFields(Archive a, T& trace) {
-  a.Number(trace.moved);
-  SnapshotSetFields(a, trace.snapshot_set);
-  a.Number(trace.digest);
-  if constexpr (!std::is_const_v<T>) {
-    if (trace == T()) a.Fail();
-  }
-}
-
 uint64_t Bit(bool set, uint64_t bit) { return set ? bit : 0; }
 
 void PutFeatures(const DirectoryFeatures& features, Encoder& out) {
@@ -166,8 +153,8 @@ void PutFeatures(const DirectoryFeatures& features, Encoder& out) {
   bits |= Bit(features.extra_levels != 0, kHasExtraLevels);
   bits |= Bit(features.policy != StoragePolicy::kNone, kHasPolicy);
   out.Varint(bits);
-  if ((bits & kHasTrace) != 0) TraceFields(Out(&out), features.trace);
-  if ((bits & kHasSnapshots) != 0) SnapshotCountsFields(Out(&out), features.snapshots);
+  if ((bits & kHasTrace) != 0) OutArchive{&out}(features.trace);
+  if ((bits & kHasSnapshots) != 0) OutArchive{&out}(features.snapshots);
   if ((bits & kHasExtraLevels) != 0) out.Varint(features.extra_levels);
   if ((bits & kHasPolicy) != 0) out.Varint(static_cast<uint8_t>(features.policy));
   if ((bits & kHasAcl) != 0) PutAcl(features.acl, out);
@@ -197,8 +184,8 @@ void GetTypeQuotas(Decoder& in, TypeQuotas* quotas) {
 void GetFeatures(Decoder& in, DirectoryFeatures* features) {
   const uint64_t bits = in.Varint();
   if ((bits & ~kDirectoryFeatures) != 0) in.Fail();
-  if ((bits & kHasTrace) != 0) TraceFields(In(&in), features->trace);
-  if ((bits & kHasSnapshots) != 0) SnapshotCountsFields(In(&in), features->snapshots);
+  if ((bits & kHasTrace) != 0) InArchive{&in}(features->trace);
+  if ((bits & kHasSnapshots) != 0) InArchive{&in}(features->snapshots);
   if ((bits & kHasExtraLevels) != 0) features->extra_levels = GetCount(in);
   if ((bits & kHasPolicy) != 0) features->policy = GetPolicy(in);
   if ((bits & kHasAcl) != 0) GetAcl(in, &features->acl);
@@ -224,7 +211,7 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
   bits |= Bit(file.trace != SnapshotTrace(), kHasTrace);
   bits |= Bit(file.policy != StoragePolicy::kNone, kHasPolicy);
   out.Varint(bits);
-  if ((bits & kHasTrace) != 0) TraceFields(Out(&out), file.trace);
+  if ((bits & kHasTrace) != 0) OutArchive{&out}(file.trace);
   if ((bits & kHasPolicy) != 0) out.Varint(static_cast<uint8_t>(file.policy));
   if ((bits & kHasAcl) != 0) PutAcl(file.acl, out);
   if ((bits & kHasXAttrs) != 0) out.Varint(file.xattr_count);
@@ -237,7 +224,7 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
 void GetFeatures(Decoder& in, FileRecord* file, bool* has_objects) {
   const uint64_t bits = in.Varint();
   if ((bits & ~kFileFeatures) != 0) in.Fail();
-  if ((bits & kHasTrace) != 0) TraceFields(In(&in), file->trace);
+  if ((bits & kHasTrace) != 0) InArchive{&in}(file->trace);
   if ((bits & kHasPolicy) != 0) file->policy = GetPolicy(in);
   if ((bits & kHasAcl) != 0) GetAcl(in, &file->acl);
   if ((bits & kHasXAttrs) != 0) file->xattr_count = GetCount(in);
@@ -251,30 +238,29 @@ void GetFeatures(Decoder& in, FileRecord* file, bool* has_objects) {
   *has_objects = (bits & kHasObjects) != 0;
 }
 
-template <typename Archive, typename R>
-void ReencryptionFields(Archive a, R& record) {
-  a.Choice(record.state, Reencryption::State::kCanceled);
-  a.Number(record.began);
-  a.Text(record.version);
-  a.Text(record.cursor);
-  a.Number(record.files);
-  a.Number(record.failures);
-  Wall(a, record.submitted);
-  Wall(a, record.ended);
-}
+// Unlike a block in a command, it has its object.
+struct BlockLayout {
+  static void Fields(auto& a, auto& self) {
+    a(self);
+    if (!a.Since(3, self.object.exists())) return;
+    Object::WholeFields(a, self.object);
+    a.Require(!self.object.lost);
+  }
+};
 
-uint8_t VersionOfNamespace(const NamespaceRecord& record) {
-  if (!record.settings.empty()) return kSettingsNamespaceVersion;
-  return record.former_names.empty() ? kRecordVersion : kRenamedNamespaceVersion;
-}
-
-template <typename Archive, typename R>
-void NamespaceFields(Archive a, uint8_t version, R& record) {
-  a.Text(record.name);
-  a.Number(record.root);
-  if (version != kRecordVersion) a.List(record.former_names, [&a](auto& name) { a.Text(name); });
-  if (version == kSettingsNamespaceVersion) SettingsFields(a, record.settings);
-}
+// Unlike the command, the row has only one version.
+struct LimitsLayout {
+  static void Fields(auto& a, auto& self) {
+    SetLimits::FirstFields(a, self);
+    const bool has_rules = a.Tail(self.rules != kFirstRules || self.site != SitePolicy());
+    a.Assign(self.rules, kFirstRules);
+    if (has_rules) a(self.rules);
+    if (self.rules >= kSnapshotRules) a(self.max_snapshots, self.event_bytes);
+    const bool has_site = a.Tail(self.site != SitePolicy());
+    if (has_site) a(self.site);
+    a.Require(has_site ? self.site != SitePolicy() : has_rules == (self.rules != kFirstRules));
+  }
+};
 
 }  // namespace
 
@@ -368,25 +354,11 @@ bool DecodeRecord(std::string_view bytes, DirectoryRecord* record) {
 }
 
 std::string EncodeRecord(const Block& record) {
-  std::string bytes;
-  Encoder out(&bytes);
-  out.U8(record.object.exists() ? kStoredBlockVersion : kRecordVersion);
-  PutBlock(record, out);
-  if (record.object.exists()) PutObject(record.object, out);
-  return bytes;
+  return EncodeVersioned<Block, BlockLayout>(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, Block* record) {
-  *record = Block{};
-  Decoder in(bytes);
-  const uint8_t version = in.U8();
-  if (version != kRecordVersion && version != kStoredBlockVersion) in.Fail();
-  GetBlock(in, record);
-  if (version == kStoredBlockVersion) {
-    GetObject(in, &record->object);
-    if (!record->object.exists()) in.Fail();
-  }
-  return in.Done();
+  return DecodeVersioned<Block, BlockLayout>(kRecordVersion, bytes, record);
 }
 
 std::string TakeNames(const NamespaceRecord& record, std::set<std::string>* taken) {
@@ -400,168 +372,67 @@ std::string TakeNames(const NamespaceRecord& record, std::set<std::string>* take
 }
 
 std::string EncodeRecord(const NamespaceRecord& record) {
-  std::string bytes;
-  Encoder out(&bytes);
-  out.U8(VersionOfNamespace(record));
-  NamespaceFields(Out(&out), VersionOfNamespace(record), record);
-  return bytes;
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, NamespaceRecord* record) {
-  *record = NamespaceRecord{};
-  Decoder in(bytes);
-  const uint8_t version = in.U8();
-  NamespaceFields(In(&in), version, *record);
-  return in.Done() && version == VersionOfNamespace(*record);
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const FilePlaceRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Varint(record.directory);
-    out.Bytes(record.name);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, FilePlaceRecord* record) {
-  Decoder in = Start(bytes);
-  record->directory = in.Varint();
-  record->name = std::string(in.Bytes());
-  return in.Done();
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const OpenFileRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Varint(record.directory);
-    out.Bytes(record.name);
-    out.Bytes(record.holder);
-    out.Varint(record.lease);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, OpenFileRecord* record) {
-  Decoder in = Start(bytes);
-  record->directory = in.Varint();
-  record->name = std::string(in.Bytes());
-  record->holder = std::string(in.Bytes());
-  record->lease = in.Varint();
-  return in.Done();
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const VolumeRecord& record) {
-  std::string bytes;
-  Encoder out(&bytes);
-  out.U8(record.bound() ? kBoundVolumeVersion : kRecordVersion);
-  out.Bytes(record.id);
-  out.Bytes(record.uri);
-  if (!record.bound()) return bytes;
-  out.Varint(record.namespaces.size());
-  for (const NamespaceId id : record.namespaces) out.Varint(id);
-  out.Varint(record.branch);
-  out.Varint(record.origin);
-  return bytes;
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, VolumeRecord* record) {
-  *record = VolumeRecord{};
-  Decoder in(bytes);
-  const uint8_t version = in.U8();
-  if (version != kRecordVersion && version != kBoundVolumeVersion) in.Fail();
-  record->id = std::string(in.Bytes());
-  record->uri = std::string(in.Bytes());
-  if (version != kBoundVolumeVersion) return in.Done();
-  const uint32_t count = GetCount(in);
-  for (uint32_t i = 0; i < count && in.ok(); ++i) {
-    record->namespaces.push_back(static_cast<NamespaceId>(in.VarintUpTo(UINT32_MAX)));
-  }
-  record->branch = in.VarintUpTo(kMaxBranch);
-  record->origin = in.VarintUpTo(kMaxBranch);
-  return in.Done();
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const HoldRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Varint(record.placed);
-    out.Varint(record.since);
-    out.Varint(record.next_block);
-    out.Varint(record.next_stamp);
-    out.Varint(record.expires.value);
-    if (record.millis == 0) return;
-    out.Varint(record.millis);
-    out.U16(record.lineage);
-    out.Varint(record.log_time_millis);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, HoldRecord* record) {
-  *record = {};
-  Decoder in = Start(bytes);
-  record->placed = in.Varint();
-  record->since = in.Varint();
-  record->next_block = in.Varint();
-  record->next_stamp = in.Varint();
-  record->expires.value = in.Varint();
-  if (in.rest().empty()) return in.Done();
-  record->millis = in.Varint();
-  record->lineage = in.U16();
-  record->log_time_millis = in.Varint();
-  return in.Done() && record->millis != 0;
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const FaultRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Varint(static_cast<uint8_t>(record.fault));
-    out.Varint(record.file_id);
-    out.Varint(record.index);
-    out.Varint(record.bytes);
-    out.Varint(record.time.value);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, FaultRecord* record) {
-  Decoder in = Start(bytes);
-  record->fault =
-      static_cast<BlockFault>(in.VarintUpTo(static_cast<uint8_t>(BlockFault::kIncomplete)));
-  record->file_id = in.Varint();
-  record->index = in.Varint();
-  record->bytes = in.Varint();
-  record->time.value = in.Varint();
-  return in.Done() && record->fault != BlockFault::kNone;
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const DeadObjectRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Varint(record.volume);
-    out.Varint(record.bytes);
-    out.Varint(record.log_time_millis);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, DeadObjectRecord* record) {
-  Decoder in = Start(bytes);
-  record->volume = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  record->bytes = in.Varint();
-  record->log_time_millis = in.Varint();
-  return in.Done();
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const PendingDeleteRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Bool(record.directory);
-    out.Bytes(record.cursor);
-    if (record.snapshot_set.empty()) return;
-    SnapshotSetFields(Out(&out), record.snapshot_set);
-    out.Varint(record.replication);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, PendingDeleteRecord* record) {
-  Decoder in = Start(bytes);
-  record->directory = in.Bool();
-  record->cursor = std::string(in.Bytes());
-  if (in.rest().empty()) return in.Done();
-  SnapshotSetFields(In(&in), record->snapshot_set);
-  In(&in).Number(record->replication);
-  return in.Done() && !record->snapshot_set.empty();
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const SchemaRecord& record) {
@@ -581,133 +452,41 @@ bool DecodeRecord(std::string_view bytes, SchemaRecord* record) {
 }
 
 std::string EncodeRecord(const CountersRecord& record) {
-  return Record([&](Encoder& out) {
-    out.U16(record.lineage);
-    out.Varint(record.sequence);
-    out.Varint(record.next_inode);
-    out.Varint(record.next_block);
-    out.Varint(record.next_stamp);
-    out.Varint(record.next_lease);
-    out.Varint(record.next_namespace);
-    out.Varint(record.wall.value);
-    out.Varint(record.log_time_millis);
-    out.Bool(record.safe_mode);
-    if (record.lineage_began_millis == 0 && record.highest_moved_block == 0 &&
-        record.last_event == 0)
-      return;
-    out.Varint(record.lineage_began_millis);
-    out.Varint(record.highest_moved_block);
-    if (record.last_event == 0) return;
-    out.Varint(record.last_event);
-    out.Varint(record.event_bytes);
-  });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, CountersRecord* record) {
-  Decoder in = Start(bytes);
-  record->lineage = in.U16();
-  record->sequence = in.Varint();
-  record->next_inode = in.Varint();
-  record->next_block = in.Varint();
-  record->next_stamp = in.Varint();
-  record->next_lease = in.Varint();
-  record->next_namespace = static_cast<NamespaceId>(in.VarintUpTo(UINT32_MAX));
-  record->wall.value = in.Varint();
-  record->log_time_millis = in.Varint();
-  record->safe_mode = in.Bool();
-  record->lineage_began_millis = record->highest_moved_block = 0;
-  record->last_event = record->event_bytes = 0;
-  if (in.rest().empty()) return in.Done();
-  record->lineage_began_millis = in.Varint();
-  record->highest_moved_block = in.Varint();
-  if (!in.rest().empty()) {
-    record->last_event = in.Varint();
-    record->event_bytes = in.Varint();
-    return in.Done() && record->last_event != 0;
-  }
-  return in.Done() && (record->lineage_began_millis != 0 || record->highest_moved_block != 0);
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const Reencryption& record) {
-  return Record([&](Encoder& out) { ReencryptionFields(Out(&out), record); });
+  return EncodeVersioned(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, Reencryption* record) {
-  Decoder in = Start(bytes);
-  ReencryptionFields(In(&in), *record);
-  return in.Done();
+  return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const SetLimits& record) {
-  return Record([&](Encoder& out) {
-    out.Varint(record.retry_cache_bytes);
-    out.Varint(record.retry_cache_millis);
-    out.Varint(record.max_name_bytes);
-    out.Varint(record.max_path_characters);
-    out.Varint(record.max_path_depth);
-    out.Varint(record.max_directory_items);
-    out.Varint(record.max_blocks_per_file);
-    out.Varint(record.min_block_size);
-    out.Varint(record.min_replication);
-    out.Varint(record.max_replication);
-    out.Varint(record.access_time_precision_millis);
-    const bool has_site = record.site != SitePolicy();
-    if (record.rules != kFirstRules || has_site) out.Varint(record.rules);
-    if (record.rules >= kSnapshotRules) {
-      out.Varint(record.max_snapshots);
-      out.Varint(record.event_bytes);
-    }
-    if (Out archive(&out); has_site) SitePolicyFields(archive, record.site);
-  });
+  return EncodeVersioned<SetLimits, LimitsLayout>(kRecordVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, SetLimits* record) {
-  Decoder in = Start(bytes);
-  record->retry_cache_bytes = in.Varint();
-  record->retry_cache_millis = in.Varint();
-  record->max_name_bytes = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  record->max_path_characters = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  record->max_path_depth = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  record->max_directory_items = in.Varint();
-  record->max_blocks_per_file = in.Varint();
-  record->min_block_size = in.Varint();
-  record->min_replication = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  record->max_replication = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  record->access_time_precision_millis = in.Varint();
-  const bool has_rules = !in.rest().empty();
-  record->rules = has_rules ? in.Varint() : kFirstRules;
-  if (record->rules >= kSnapshotRules) {
-    In(&in).Number(record->max_snapshots);
-    record->event_bytes = in.Varint();
-  }
-  const bool has_site = !in.rest().empty();
-  record->site = {};
-  if (In archive(&in); has_site) SitePolicyFields(archive, record->site);
-  if (has_site ? record->site == SitePolicy() : has_rules && record->rules == kFirstRules)
-    in.Fail();
-  return in.Done();
+  return DecodeVersioned<SetLimits, LimitsLayout>(kRecordVersion, bytes, record);
 }
 
 std::string EncodeRecord(const RetryRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Bytes(record.call.client);
-    out.Varint(static_cast<uint32_t>(record.call.call));
-    out.Bytes(record.user);
-    out.U8(record.operation);
-    out.Varint(record.log_time_millis);
-    EncodeReply(record.reply, &out);
-  });
+  std::string bytes = EncodeVersioned(kRecordVersion, record);
+  Encoder out(&bytes);
+  EncodeReply(record.reply, &out);
+  return bytes;
 }
 
 bool DecodeRecord(std::string_view bytes, RetryRecord* record) {
-  Decoder in = Start(bytes);
-  record->call.client = std::string(in.Bytes());
-  record->call.call = static_cast<int32_t>(in.VarintUpTo(INT32_MAX));
-  record->user = std::string(in.Bytes());
-  record->operation = in.U8();
-  record->log_time_millis = in.Varint();
+  Decoder in(bytes);
+  GetVersioned(kRecordVersion, &in, record);
   record->reply = DecodeReply(&in);
-  return in.Done() && record->call.remembered();
+  return in.Done();
 }
 
 std::string EncodeXAttrValue(const std::string& value) {

@@ -114,12 +114,20 @@ struct NamespaceRecord {
   std::vector<std::string> former_names = {};
   // Those of the cluster, in its first namespace only. So mirrors and backups have them.
   Settings settings = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.name, self.root);
+    if (a.Since(3, !self.former_names.empty())) a(self.former_names);
+    if (a.Since(4, !self.settings.empty())) a(self.settings);
+  }
 };
 
 // Leads from a file's id to its entry. A directory's own row names its parent.
 struct FilePlaceRecord {
   InodeId directory = 0;
   std::string name;
+
+  static void Fields(auto& a, auto& self) { a(self.directory, self.name); }
 };
 
 struct OpenFileRecord {
@@ -127,7 +135,12 @@ struct OpenFileRecord {
   std::string name;
   std::string holder;
   LeaseId lease = 0;  // the lease of the holder
+
+  static void Fields(auto& a, auto& self) { a(self.directory, self.name, self.holder, self.lease); }
 };
+
+// A branch is a BeginLineage::skip, plus the stamps that an earlier build has handed out since.
+inline constexpr uint64_t kMaxBranch = 2 * kMostSkipped;
 
 // A place in a block store (Volume in reply.h). The number is in the key.
 struct VolumeRecord {
@@ -138,10 +151,16 @@ struct VolumeRecord {
   uint64_t branch = 0, origin = 0;
 
   bool bound() const { return !namespaces.empty(); }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.id, self.uri);
+    if (!a.Since(3, self.bound())) return;
+    a(self.namespaces);
+    a.Choice(self.branch, kMaxBranch);
+    a.Choice(self.origin, kMaxBranch);
+  }
   friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
 };
-// A branch is a BeginLineage::skip, plus the stamps that an earlier build has handed out since.
-inline constexpr uint64_t kMaxBranch = 2 * kMostSkipped;
 
 // What HoldObjects has placed. Its id is in the key.
 struct HoldRecord {
@@ -159,6 +178,15 @@ struct HoldRecord {
   bool Covers(const DeadObjectId& id) const {
     return id.died > since && id.block < next_block && id.stamp < next_stamp;
   }
+
+  static void Fields(auto& a, auto& self) {
+    a(self.placed, self.since, self.next_block, self.next_stamp, self.expires);
+    if (!a.Tail(self.millis != 0)) return;
+    a(self.millis);
+    a.Fixed(self.lineage);
+    a(self.log_time_millis);
+    a.Require(self.millis != 0);
+  }
   friend bool operator==(const HoldRecord&, const HoldRecord&) = default;
 };
 
@@ -171,6 +199,12 @@ struct FaultRecord {
   // Only for kIncomplete: the length that the block got, and when.
   uint64_t bytes = 0;
   WallMillis time = {};
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.fault, BlockFault::kIncomplete);
+    a.Require(self.fault != BlockFault::kNone);
+    a(self.file_id, self.index, self.bytes, self.time);
+  }
   friend bool operator==(const FaultRecord&, const FaultRecord&) = default;
 };
 
@@ -179,6 +213,8 @@ struct DeadObjectRecord {
   uint32_t volume = 0;
   uint64_t bytes = 0;
   uint64_t log_time_millis = 0;  // when the block lost it
+
+  static void Fields(auto& a, auto& self) { a(self.volume, self.bytes, self.log_time_millis); }
   friend bool operator==(const DeadObjectRecord&, const DeadObjectRecord&) = default;
 };
 
@@ -188,6 +224,13 @@ struct PendingDeleteRecord {
   // Only for a file that snapshots contain.
   SnapshotSet snapshot_set = {};
   uint32_t replication = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.directory, self.cursor);
+    if (!a.Tail(!self.snapshot_set.empty())) return;
+    a(self.snapshot_set, self.replication);
+    a.Require(!self.snapshot_set.empty());
+  }
 };
 
 struct SchemaRecord {
@@ -216,6 +259,22 @@ struct CountersRecord {
   // which events are unknown; and the bytes that the event log has ever had.
   uint64_t last_event = 0, event_bytes = 0;
 
+  static void Fields(auto& a, auto& self) {
+    a.Fixed(self.lineage);
+    a(self.sequence, self.next_inode, self.next_block, self.next_stamp, self.next_lease,
+      self.next_namespace, self.wall, self.log_time_millis, self.safe_mode);
+    const auto has_tail = [&self] {
+      return self.lineage_began_millis != 0 || self.highest_moved_block != 0 ||
+             self.last_event != 0;
+    };
+    if (!a.Tail(has_tail())) return;
+    a(self.lineage_began_millis, self.highest_moved_block);
+    if (a.Tail(self.last_event != 0)) {
+      a(self.last_event, self.event_bytes);
+      a.Require(self.last_event != 0);
+    }
+    a.Require(has_tail());
+  }
   friend bool operator==(const CountersRecord&, const CountersRecord&) = default;
 };
 
@@ -226,6 +285,13 @@ struct RetryRecord {
   uint8_t operation = 0;
   uint64_t log_time_millis = 0;  // when it was applied
   Reply reply;
+
+  // The reply follows, with a version byte of its own.
+  static void Fields(auto& a, auto& self) {
+    a(self.call, self.user);
+    a.Fixed(self.operation);
+    a(self.log_time_millis);
+  }
 };
 
 // Adds the present and the former names of a namespace to *taken. Returns one that was there

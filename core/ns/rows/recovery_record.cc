@@ -4,14 +4,12 @@
 #include <cstddef>
 #include <utility>
 
-#include "core/base/codec.h"
+#include "core/base/archive.h"
 
 namespace jfs::ns {
 namespace {
 
 constexpr uint8_t kRecoveryVersion = 1;
-// With BeginRecovery::slot.
-constexpr uint8_t kSlotRecoveryVersion = 2;
 
 // Returns the sum, or the largest number if it does not fit. A mirror may claim any numbers.
 uint64_t Sum(uint64_t a, uint64_t b) { return a > UINT64_MAX - b ? UINT64_MAX : a + b; }
@@ -19,57 +17,11 @@ uint64_t Sum(uint64_t a, uint64_t b) { return a > UINT64_MAX - b ? UINT64_MAX : 
 }  // namespace
 
 std::string EncodeRecord(const RecoveryRecord& record) {
-  const BeginRecovery& source = record.source;
-  std::string bytes;
-  Encoder out(&bytes);
-  out.U8(source.slot.empty() ? kRecoveryVersion : kSlotRecoveryVersion);
-  out.U8(static_cast<uint8_t>(record.state));
-  out.Bytes(source.cluster);
-  out.U16(source.lineage);
-  out.Varint(source.last);
-  out.U64(source.chain);
-  out.Varint(source.checkpoint);
-  out.U64(source.checkpoint_chain);
-  out.Varint(source.wall.value);
-  out.Varint(source.next_lease);
-  out.Varint(source.next_namespace);
-  out.Varint(source.directories);
-  out.Varint(source.files);
-  out.Varint(source.bytes);
-  out.Bytes(record.cursor);
-  out.Varint(record.rows);
-  out.Bytes(record.failure);
-  if (!source.slot.empty()) out.Bytes(source.slot);
-  return bytes;
+  return EncodeVersioned(kRecoveryVersion, record);
 }
 
 bool DecodeRecord(std::string_view bytes, RecoveryRecord* record) {
-  BeginRecovery& source = record->source;
-  Decoder in(bytes);
-  const uint8_t version = in.U8();
-  const uint8_t state = in.U8();
-  const bool known = state >= static_cast<uint8_t>(RecoveryState::kLoading) &&
-                     state <= static_cast<uint8_t>(RecoveryState::kFailed);
-  if (!known) in.Fail();
-  record->state = static_cast<RecoveryState>(state);
-  source.cluster = std::string(in.Bytes());
-  source.lineage = in.U16();
-  source.last = in.Varint();
-  source.chain = in.U64();
-  source.checkpoint = in.Varint();
-  source.checkpoint_chain = in.U64();
-  source.wall.value = in.Varint();
-  source.next_lease = in.Varint();
-  source.next_namespace = static_cast<NamespaceId>(in.VarintUpTo(UINT32_MAX));
-  source.directories = in.Varint();
-  source.files = in.Varint();
-  source.bytes = in.Varint();
-  record->cursor = std::string(in.Bytes());
-  record->rows = in.Varint();
-  record->failure = std::string(in.Bytes());
-  source.slot = version == kSlotRecoveryVersion ? in.Bytes() : "";
-  if (version != (source.slot.empty() ? kRecoveryVersion : kSlotRecoveryVersion)) in.Fail();
-  return in.Done();
+  return DecodeVersioned(kRecoveryVersion, bytes, record);
 }
 
 uint32_t RecoveryPercent(const RecoveryRecord& record) {

@@ -29,6 +29,21 @@ struct RecoveryRecord {
   std::string cursor;    // how far the loading is; only the loader knows what the bytes mean
   uint64_t rows = 0;     // how many were put or removed so far
   std::string failure;   // for kFailed: the reason, in a sentence or two
+
+  static void Fields(auto& a, auto& self) {
+    a.Choice(self.state, RecoveryState::kFailed);
+    a.Require(self.state != RecoveryState::kNone);
+    auto& from = self.source;
+    a(from.cluster);
+    a.Fixed(from.lineage);
+    a(from.last);
+    a.Fixed(from.chain);
+    a(from.checkpoint);
+    a.Fixed(from.checkpoint_chain);
+    outbox::Carried::Fields(a, from);
+    a(self.cursor, self.rows, self.failure);
+    if (a.Since(2, !from.slot.empty())) a(from.slot);
+  }
   friend bool operator==(const RecoveryRecord&, const RecoveryRecord&) = default;
 };
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/archive.h"
 #include "core/base/hash.h"
-#include "core/ns/api/codec_fields.h"
 
 namespace jfs::ns {
 namespace {
@@ -18,61 +18,6 @@ std::string KeyOfPair(Prefix prefix, uint64_t first, uint64_t second) {
   std::string key = PrefixOf(prefix, first);
   Encoder(&key).U64(second);
   return key;
-}
-
-template <typename Archive, typename R>
-void SnapshotRowFields(Archive a, R& record) {
-  using T = std::remove_const_t<R>;
-  if constexpr (std::is_same_v<T, SnapshotHeader>) {
-    a.Number(record.next);
-    a.Number(record.index_rows);
-    a.Number(record.captures);
-    a.Number(record.stored_captures);
-    a.Number(record.table_rows);
-  } else if constexpr (std::is_same_v<T, SnapshotRootRecord>) {
-    a.Number(record.schedule.every_seconds);
-    a.Number(record.schedule.keep);
-    Wall(a, record.due);
-    Wall(a, record.taken);
-  } else if constexpr (std::is_same_v<T, SnapshotRecord>) {
-    if constexpr (!std::is_const_v<R>) record.status.type = FileType::kDirectory;
-    StatusFields(a, record.status);
-    a.Choice(record.status.policy, StoragePolicy::kLast);
-    a.Number(record.next_inode);
-    a.Flag(record.scheduled);
-    a.Number(record.unstored);
-    a.Number(record.sequence);
-    a.Flag(record.deleted);
-    a.Text(record.cursor);
-  } else if constexpr (std::is_same_v<T, KeptRow>) {
-    SnapshotSetFields(a, record.snapshot_set);
-    SnapshotUsageFields(a, record.usage);
-    a.Text(record.value);
-  } else if constexpr (std::is_same_v<T, KeptExtent>) {
-    a.Number(record.file_id);
-    ObjectFields(a, record.object);
-  } else {
-    CaptureFields(a, record);
-  }
-}
-
-template <typename R>
-std::string EncodeSnapshotRow(const R& record) {
-  std::string bytes;
-  bytes.reserve(kUsualEncodedBytes);
-  Encoder out(&bytes);
-  out.U8(kSnapshotRowVersion);
-  SnapshotRowFields(Out(&out), record);
-  return bytes;
-}
-
-template <typename R>
-bool DecodeSnapshotRow(std::string_view bytes, R* record) {
-  *record = R();
-  Decoder in(bytes);
-  if (in.U8() != kSnapshotRowVersion) return false;
-  SnapshotRowFields(In(&in), *record);
-  return in.Done();
 }
 
 }  // namespace
@@ -134,7 +79,7 @@ BlockId BlockOfKeptKey(std::string_view key) { return Decoder(key.substr(1)).U64
 std::string KeptNamesKey(const SnapshotSet& snapshot_set) {
   std::string key = PrefixOf(Prefix::kKeptNames);
   Encoder out(&key);
-  SnapshotSetFields(Out(&out), snapshot_set);
+  OutArchive{&out}(snapshot_set);
   return key;
 }
 
@@ -163,35 +108,47 @@ bool ParseKeptIndexKey(std::string_view key, SnapshotRange* range, std::string_v
   return in.ok() && !kept_key->empty();
 }
 
-std::string EncodeRecord(const SnapshotHeader& record) { return EncodeSnapshotRow(record); }
-std::string EncodeRecord(const SnapshotRootRecord& record) { return EncodeSnapshotRow(record); }
-std::string EncodeRecord(const SnapshotRecord& record) { return EncodeSnapshotRow(record); }
-std::string EncodeRecord(const KeptRow& record) { return EncodeSnapshotRow(record); }
-std::string EncodeRecord(const KeptExtent& record) { return EncodeSnapshotRow(record); }
-std::string EncodeRecord(const Capture& record) { return EncodeSnapshotRow(record); }
+std::string EncodeRecord(const SnapshotHeader& record) {
+  return EncodeVersioned(kSnapshotRowVersion, record);
+}
+std::string EncodeRecord(const SnapshotRootRecord& record) {
+  return EncodeVersioned(kSnapshotRowVersion, record);
+}
+std::string EncodeRecord(const SnapshotRecord& record) {
+  return EncodeVersioned(kSnapshotRowVersion, record);
+}
+std::string EncodeRecord(const KeptRow& record) {
+  return EncodeVersioned(kSnapshotRowVersion, record);
+}
+std::string EncodeRecord(const KeptExtent& record) {
+  return EncodeVersioned(kSnapshotRowVersion, record);
+}
+std::string EncodeRecord(const Capture& record) {
+  return EncodeVersioned(kSnapshotRowVersion, record);
+}
 
 bool DecodeRecord(std::string_view bytes, SnapshotHeader* record) {
-  return DecodeSnapshotRow(bytes, record);
+  return DecodeVersioned(kSnapshotRowVersion, bytes, record);
 }
 
 bool DecodeRecord(std::string_view bytes, SnapshotRootRecord* record) {
-  return DecodeSnapshotRow(bytes, record);
+  return DecodeVersioned(kSnapshotRowVersion, bytes, record);
 }
 
 bool DecodeRecord(std::string_view bytes, SnapshotRecord* record) {
-  return DecodeSnapshotRow(bytes, record);
+  return DecodeVersioned(kSnapshotRowVersion, bytes, record);
 }
 
 bool DecodeRecord(std::string_view bytes, KeptRow* record) {
-  return DecodeSnapshotRow(bytes, record) && !record->snapshot_set.empty();
+  return DecodeVersioned(kSnapshotRowVersion, bytes, record);
 }
 
 bool DecodeRecord(std::string_view bytes, KeptExtent* record) {
-  return DecodeSnapshotRow(bytes, record);
+  return DecodeVersioned(kSnapshotRowVersion, bytes, record);
 }
 
 bool DecodeRecord(std::string_view bytes, Capture* record) {
-  return DecodeSnapshotRow(bytes, record);
+  return DecodeVersioned(kSnapshotRowVersion, bytes, record);
 }
 
 }  // namespace jfs::ns

@@ -21,6 +21,9 @@ struct SnapshotHeader {
   uint64_t captures = 0, stored_captures = 0;  // rows of these two kinds
   uint64_t table_rows = 0;                     // the other rows with this prefix
 
+  static void Fields(auto& a, auto& self) {
+    a(self.next, self.index_rows, self.captures, self.stored_captures, self.table_rows);
+  }
   friend bool operator==(const SnapshotHeader&, const SnapshotHeader&) = default;
 };
 
@@ -29,6 +32,8 @@ struct SnapshotRootRecord {
   SnapshotSchedule schedule;
   WallMillis due = {};    // of the next scheduled snapshot
   WallMillis taken = {};  // of the last one, or when the schedule was set
+
+  static void Fields(auto& a, auto& self) { a(self.schedule, self.due, self.taken); }
 };
 
 struct SnapshotRecord {
@@ -40,6 +45,13 @@ struct SnapshotRecord {
   // A deleted snapshot stays until its index rows are examined. `cursor` is the next one.
   bool deleted = false;
   std::string cursor = {};
+
+  static void Fields(auto& a, auto& self) {
+    a.Assign(self.status.type, FileType::kDirectory);
+    FileStatus::AttributeFields(a, self.status);
+    a.Choice(self.status.policy, StoragePolicy::kLast);
+    a(self.next_inode, self.scheduled, self.unstored, self.sequence, self.deleted, self.cursor);
+  }
 };
 
 // A row that exists as long as one of its viewers does. Each range has an index row.
@@ -49,11 +61,18 @@ struct KeptRow {
   // For a saved row its earlier value, or empty if it did not exist. Otherwise an encoded Capture
   // or KeptExtent, or empty.
   std::string value = {};
+
+  static void Fields(auto& a, auto& self) {
+    a(self.snapshot_set, self.usage, self.value);
+    a.Require(!self.snapshot_set.empty());
+  }
 };
 
 struct KeptExtent {
   InodeId file_id = 0;
   Object object;  // without `base`
+
+  static void Fields(auto& a, auto& self) { a(self.file_id, self.object); }
 };
 
 std::string SnapshotKey(InodeId root, SnapshotId id);

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/archive.h"
 #include "core/base/status_macros.h"
-#include "core/ns/api/codec_fields.h"
 #include "core/ns/rows/keys.h"
 
 namespace jfs::ns {
@@ -32,23 +32,21 @@ template <typename Archive, typename E>
 void EventFields(Archive a, E& event) {
   using enum FileEvent::Kind;
   a.Choice(event.kind, kRemoveXAttr);
-  a.Number(event.ns);
+  a(event.ns);
   const auto is = [&event](auto... kinds) { return ((event.kind == kinds) || ...); };
-  if (is(kRename)) a.Text(event.target);
+  if (is(kRename)) a(event.target);
   if (is(kCreateFile, kCreateDirectory, kOwner)) {
-    a.Text(event.owner);
-    a.Text(event.group);
+    a(event.owner, event.group);
   }
-  if (is(kCreateFile, kCreateDirectory, kMode)) a.Number(event.mode);
-  if (is(kCreateFile, kReplication)) a.Number(event.replication);
-  if (is(kCreateFile, kClose, kTruncate)) a.Number(event.bytes);
-  if (is(kCreateFile, kAppend)) a.Flag(event.flag);
+  if (is(kCreateFile, kCreateDirectory, kMode)) a(event.mode);
+  if (is(kCreateFile, kReplication)) a(event.replication);
+  if (is(kCreateFile, kClose, kTruncate)) a(event.bytes);
+  if (is(kCreateFile, kAppend)) a(event.flag);
   if (is(kTimes)) {
-    Optional(a, event.mtime, [&a](auto& time) { Wall(a, time); });
-    Optional(a, event.atime, [&a](auto& time) { Wall(a, time); });
+    a(event.mtime, event.atime);
   }
-  if (is(kAcl)) a.List(event.acl, [&a](auto& entry) { AclEntryFields(a, entry); });
-  if (is(kSetXAttr, kRemoveXAttr)) XAttrFields(a, event.xattr);
+  if (is(kAcl)) a(event.acl);
+  if (is(kSetXAttr, kRemoveXAttr)) a(event.xattr);
 }
 
 EventRow DecodeEventRowHead(Decoder* in) {
@@ -80,7 +78,7 @@ std::string EncodeRecord(const EventRow& row) {
     path = event.path;
     out.Varint(common);
     out.Bytes(path.substr(common));
-    EventFields(Out(&out), event);
+    EventFields(OutArchive(&out), event);
   }
   return bytes;
 }
@@ -96,7 +94,7 @@ bool DecodeRecord(std::string_view bytes, EventRow* row) {
     path.resize(in.VarintUpTo(path.size()));
     path += in.Bytes();
     row->events.push_back({.path = path, .position = position, .time = time});
-    EventFields(In(&in), row->events.back());
+    EventFields(InArchive(&in), row->events.back());
     decoded += BytesOfEvent(row->events.back());
   }
   return in.Done() && !row->events.empty();

@@ -1,7 +1,6 @@
 #include "core/ns/tables/token_table.h"
 
-#include "core/base/codec.h"
-#include "core/ns/api/codec_fields.h"
+#include "core/base/archive.h"
 #include "core/ns/rows/keys.h"
 
 namespace jfs::ns {
@@ -10,23 +9,13 @@ namespace {
 constexpr uint8_t kTokenRowVersion = 1;
 constexpr int kMostExpiredInEntry = 1000;
 
-template <typename Archive, typename Record>
-void TokenRecordFields(Archive& a, Record& record) {
-  TokenFields(a, record.token);
-  a.Text(record.user);
-  a.Number(record.expires_millis);
-  a.Number(record.last_millis);
-}
-
 }  // namespace
 
 std::optional<TokenRecord> DecodeTokenRow(std::string_view key, std::string_view value) {
-  Decoder in(value);
-  if (in.U8() != kTokenRowVersion) return std::nullopt;
   TokenRecord record;
-  In archive(&in);
-  TokenRecordFields(archive, record);
-  if (!in.Done() || key != TokenKey(record.token.identifier.id)) return std::nullopt;
+  if (!DecodeVersioned(kTokenRowVersion, value, &record) ||
+      key != TokenKey(record.token.identifier.id))
+    return std::nullopt;
   return record;
 }
 
@@ -58,11 +47,7 @@ bool TokenTable::Restore(std::string_view key, std::string_view value) {
 void TokenTable::Put(TokenRecord record, RowWriter* rows) {
   const uint64_t id = record.token.identifier.id;
   if (rows_.contains(id)) Remove(id, rows);
-  std::string value;
-  Encoder out(&value);
-  out.U8(kTokenRowVersion);
-  Out archive(&out);
-  TokenRecordFields(archive, std::as_const(record));
+  const std::string value = EncodeVersioned(kTokenRowVersion, record);
   Add({std::move(record), rows->Insert(TokenKey(id), value)});
 }
 

@@ -20,6 +20,10 @@ struct TokenRecord {
   std::string user;  // that the owner's name stands for
   // In log time: when it expires, and the latest time to which a renewal can move that.
   uint64_t expires_millis = 0, last_millis = 0;
+
+  static void Fields(auto& a, auto& self) {
+    a(self.token, self.user, self.expires_millis, self.last_millis);
+  }
 };
 
 // Returns nothing if this is no row of a token.
