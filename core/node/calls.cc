@@ -26,20 +26,8 @@ ClientReply::Outcome OutcomeOf(const raft::ProposalOutcome& outcome) {
   return ClientReply::Outcome::kUnknown;
 }
 
-// Returns whether the command leads to less data: on the disks of the masters, or in the store of
-// the data servers.
 bool MakesRoom(const ns::Operation& operation) {
-  // Canceling a cutover takes kCutover. A new one stops before its pause, at the first kReplay.
-  if (const auto* const migrate = std::get_if<ns::Migrate>(&operation))
-    return migrate->step == ns::Migrate::Step::kAbort ||
-           migrate->step == ns::Migrate::Step::kCutover;
-  return std::holds_alternative<ns::Delete>(operation) ||
-         std::holds_alternative<ns::DeleteSnapshot>(operation) ||
-         std::holds_alternative<ns::FinishDeletes>(operation) ||
-         std::holds_alternative<ns::ForgetObjects>(operation) ||
-         std::holds_alternative<ns::MirrorProgress>(operation) ||
-         std::holds_alternative<ns::DisableMirror>(operation) ||
-         std::holds_alternative<ns::Advance>(operation);
+  return ns::IsAllowed(operation, ns::Allowed::kOnFullDisk);
 }
 
 }  // namespace

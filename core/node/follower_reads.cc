@@ -1,8 +1,6 @@
 #include "core/node/follower_reads.h"
 
 #include <algorithm>
-#include <type_traits>
-#include <variant>
 
 namespace jfs::node {
 namespace {
@@ -11,21 +9,6 @@ constexpr Duration kShortestAskPause = kMillisecond;
 constexpr Duration kLongestAskPause = 64 * kMillisecond;
 
 }  // namespace
-
-// These stay with the leader:
-// - GetSafeMode, because safe mode changes without a new position;
-// - GetQuotaUsage, because Hadoop's clients expect it from the active NameNode;
-// - what data servers ask, because they delete objects and end recoveries by the answers.
-bool FollowerMayAnswer(const ns::Query& query) {
-  return std::visit(
-      []<typename Query>(const Query&) {
-        return ns::kIsOneOf<Query, ns::GetFileInfo, ns::GetListing, ns::GetContentSummary,
-                            ns::GetBlockLocations, ns::GetLocatedFileInfo, ns::IsFileClosed,
-                            ns::CheckAccess, ns::GetAclStatus, ns::GetXAttrs, ns::ListXAttrs,
-                            ns::ListOpenFiles, ns::GetZone, ns::FindToken>;
-      },
-      query);
-}
 
 bool FollowerReads::Add(Micros now, const ClientRead& read) {
   if (by_number_.size() >= limits_.waiting) return false;

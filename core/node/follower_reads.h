@@ -24,9 +24,6 @@ struct FollowerReadLimits {
   size_t waiting = 10'000;                // how many may wait
 };
 
-// Returns whether a follower may answer this kind of read.
-bool FollowerMayAnswer(const ns::Query& query);
-
 // Keeps the reads of a follower until its state has all that their clients have seen.
 class FollowerReads {
  public:

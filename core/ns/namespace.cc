@@ -15,7 +15,6 @@
 #include "core/ns/api/feature_level.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
-#include "core/ns/operations/safe_mode.h"
 #include "core/ns/recovery/recovery.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/tree/resolve.h"
@@ -38,7 +37,7 @@ constexpr uint64_t kMaxWholeDiffBytes = 32 << 20;
 constexpr uint16_t kRootMode = 0755;
 constexpr char kDefaultGroup[] = "supergroup";
 
-Reply CreateNamespaceNow(Transaction* tx, const Caller& caller, const CreateNamespace& op) {
+Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const CreateNamespace& op) {
   State& state = tx->state();
   if (const std::optional<NamespaceId> known = state.FindNamespace(op.name)) {
     return Answer(NewNamespace{*known});
@@ -72,7 +71,7 @@ void SetLimitsNow(Transaction* tx, const SetLimits& limits) {
       tx->rows().Replace(MetaKey(MetaRow::kLimits), state.limits_row_hash, EncodeRecord(limits));
 }
 
-Reply FinalizeUpgradeNow(Transaction* tx, const Caller& caller, const FinalizeUpgrade& op) {
+Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const FinalizeUpgrade& op) {
   if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "finalizeUpgrade"});
   SetLimits limits = tx->limits();
   limits.rules = std::max(limits.rules, op.rules);
@@ -82,7 +81,7 @@ Reply FinalizeUpgradeNow(Transaction* tx, const Caller& caller, const FinalizeUp
 
 // Safe mode is a mode of the whole cluster. It is kept with the counters, so a new leader has it
 // too.
-Reply SetSafeModeNow(Transaction* tx, const Caller& caller, const SetSafeMode& op) {
+Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const SetSafeMode& op) {
   if (!caller.superuser) {
     return Refuse(Code::kSuperuserRequired,
                   {caller.user, op.on ? "safemode_enter" : "safemode_leave"});
@@ -96,7 +95,7 @@ Reply RefuseWithoutJournal(const std::string& command) {
   return Refuse(Code::kNotSupportedYet, {command + " with namespace.backend.type=ots"});
 }
 
-Reply DisableMirrorNow(Transaction* tx, const Caller& caller) {
+Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const DisableMirror&) {
   if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "metaDisable"});
   if (tx->state().outbox.record().whole) return RefuseWithoutJournal("-metaDisable");
   tx->state().outbox.Disable();
@@ -106,7 +105,7 @@ Reply DisableMirrorNow(Transaction* tx, const Caller& caller) {
   return Reply{};
 }
 
-Reply BeginBackfillNow(Transaction* tx, const Caller& caller, const BeginBackfill& op) {
+Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const BeginBackfill& op) {
   if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "metaBackfill"});
   Outbox& outbox = tx->state().outbox;
   if (outbox.record().whole) return RefuseWithoutJournal("-metaBackfill");
@@ -125,13 +124,48 @@ Reply BeginBackfillNow(Transaction* tx, const Caller& caller, const BeginBackfil
   return Reply{};
 }
 
-// As in HDFS, modes, owners and ACLs stay guarded, so that permissions can be enabled again.
-template <typename Op>
-constexpr bool kAlwaysChecked =
-    std::is_same_v<Op, SetPermission> || std::is_same_v<Op, SetOwner> ||
-    std::is_same_v<Op, SetAcl> || std::is_same_v<Op, ModifyAclEntries> ||
-    std::is_same_v<Op, RemoveAclEntries> || std::is_same_v<Op, RemoveDefaultAcl> ||
-    std::is_same_v<Op, RemoveAcl>;
+Reply ExecuteForCluster(Transaction* tx, const Caller&, const FinishBackfill& op) {
+  tx->state().outbox.FinishBackfill(op.begins);
+  return Reply{};
+}
+
+Reply ExecuteForCluster(Transaction* tx, const Caller&, const SetMirror& op) {
+  const bool empty = tx->state().counters.sequence == 0;
+  tx->state().outbox.Decide(op.on, op.outbox_bytes, empty, op.whole);
+  if (tx->state().outbox.record().whole) {
+    // An older version would not record everything.
+    tx->RaiseFeatureLevel(kWholeFeatureLevel);
+  }
+  tx->FollowOutbox();
+  return Reply{};
+}
+
+Reply ExecuteForCluster(Transaction* tx, const Caller&, const MirrorProgress& op) {
+  tx->state().outbox.Advance(op.sequence);
+  tx->state().outbox.SetFloor(op.floor);
+  if (op.floor.has_value()) tx->RaiseFeatureLevel(kBucketFeatureLevel);
+  return Reply{};
+}
+
+Reply ExecuteForCluster(Transaction* tx, const Caller&, const SetLimits& op) {
+  SetLimitsNow(tx, op);
+  return Reply{};
+}
+
+Reply ExecuteForCluster(Transaction*, const Caller&, const Advance&) { return Reply{}; }
+
+absl::StatusOr<Reply> ExecuteForCluster(Transaction* tx, const Caller&, const FinishDeletes& op) {
+  JFS_RETURN_IF_ERROR(RemoveUnlinked(tx, op.max_rows));
+  // No read shows a difference, but the mirror needs this change.
+  tx->MarkChanged();
+  return Reply{};
+}
+
+absl::StatusOr<Reply> ExecuteForCluster(Transaction* tx, const Caller&, const ReleaseLease& op) {
+  if (tx->state().counters.safe_mode) return Reply{};
+  JFS_RETURN_IF_ERROR(ReleaseLeaseNow(tx, op));
+  return Reply{};
+}
 
 // Returns `caller`, or an unchecked copy in *copy if permissions are disabled.
 const Caller& EffectiveCaller(const State& state, const Caller& caller,
@@ -141,78 +175,38 @@ const Caller& EffectiveCaller(const State& state, const Caller& caller,
   return **copy;
 }
 
+template <typename Op>
+absl::StatusOr<Reply> ExecuteInNamespace(Transaction* tx, const Command& command, const Op& op) {
+  std::optional<Caller> copy;
+  const Caller& caller = HasFlag(Op::kInfo.needs, Needs::kPermissionCheck)
+                             ? command.caller
+                             : EffectiveCaller(tx->state(), command.caller, &copy);
+  // For setQuota, HDFS checks the caller's rights before safe mode.
+  const bool first_by_right = std::is_same_v<Op, SetQuota> && !caller.bypasses_permissions() &&
+                              !tx->limits().site.owners_set_quotas;
+  if (tx->state().counters.safe_mode && !first_by_right)
+    return Refuse(Code::kSafeMode, {op.SafeModeText()});
+  Directory* const root = tx->state().Root(command.ns);
+  if (root == nullptr) return Refuse(Code::kNoSuchNamespace, {std::to_string(command.ns)});
+  if (tx->state().IsMigrating(root) && !IsAllowedInMigration(caller, command.operation))
+    return Refuse(Code::kMigrating, {tx->state().migration.record().source});
+  return Execute(tx, CallContext{caller, root}, op);
+}
+
 absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
   return std::visit(
-      [&](const auto& op) -> absl::StatusOr<Reply> {
-        using Op = std::decay_t<decltype(op)>;
-        if constexpr (std::is_same_v<Op, CreateNamespace>) {
-          return CreateNamespaceNow(tx, command.caller, op);
-        } else if constexpr (std::is_same_v<Op, Advance>) {
-          return Reply{};
-        } else if constexpr (std::is_same_v<Op, FinishDeletes>) {
-          JFS_RETURN_IF_ERROR(RemoveUnlinked(tx, op.max_rows));
-          // No read shows a difference, but the mirror needs this change.
-          tx->MarkChanged();
-          return Reply{};
-        } else if constexpr (std::is_same_v<Op, SetLimits>) {
-          SetLimitsNow(tx, op);
-          return Reply{};
-        } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
-          return FinalizeUpgradeNow(tx, command.caller, op);
-        } else if constexpr (std::is_same_v<Op, SetMirror>) {
-          const bool empty = tx->state().counters.sequence == 0;
-          tx->state().outbox.Decide(op.on, op.outbox_bytes, empty, op.whole);
-          if (tx->state().outbox.record().whole) {
-            // An older version would not record everything.
-            tx->RaiseFeatureLevel(kWholeFeatureLevel);
-          }
-          tx->FollowOutbox();
-          return Reply{};
-        } else if constexpr (std::is_same_v<Op, MirrorProgress>) {
-          tx->state().outbox.Advance(op.sequence);
-          tx->state().outbox.SetFloor(op.floor);
-          if (op.floor.has_value()) tx->RaiseFeatureLevel(kBucketFeatureLevel);
-          return Reply{};
-        } else if constexpr (std::is_same_v<Op, DisableMirror>) {
-          return DisableMirrorNow(tx, command.caller);
-        } else if constexpr (std::is_same_v<Op, BeginBackfill>) {
-          return BeginBackfillNow(tx, command.caller, op);
-        } else if constexpr (std::is_same_v<Op, FinishBackfill>) {
-          tx->state().outbox.FinishBackfill(op.begins);
-          return Reply{};
-        } else if constexpr (requires { Recover(tx, op); }) {
+      [&]<typename Op>(const Op& op) -> absl::StatusOr<Reply> {
+        if constexpr (Op::kInfo.scope == Scope::kNamespace) {
+          return ExecuteInNamespace(tx, command, op);
+        } else if constexpr (Op::kInfo.scope == Scope::kCluster) {
+          return ExecuteForCluster(tx, command.caller, op);
+        } else if constexpr (Op::kInfo.scope == Scope::kRecovery) {
           return Recover(tx, op);
-        } else if constexpr (requires { ExecuteForServer(tx, op); }) {
+        } else {
           if (!command.caller.superuser) {
             return Refuse(Code::kSuperuserRequired, {command.caller.user, "storage"});
           }
           return ExecuteForServer(tx, op);
-        } else if constexpr (std::is_same_v<Op, SetSafeMode>) {
-          return SetSafeModeNow(tx, command.caller, op);
-        } else if constexpr (std::is_same_v<Op, ReleaseLease>) {
-          if (tx->state().counters.safe_mode) return Reply{};
-          JFS_RETURN_IF_ERROR(ReleaseLeaseNow(tx, op));
-          return Reply{};
-        } else {
-          std::optional<Caller> copy;
-          const Caller& caller = kAlwaysChecked<Op>
-                                     ? command.caller
-                                     : EffectiveCaller(tx->state(), command.caller, &copy);
-          // For setQuota, HDFS checks the caller's rights before safe mode.
-          const bool first_by_right = std::is_same_v<Op, SetQuota> &&
-                                      !caller.bypasses_permissions() &&
-                                      !tx->limits().site.owners_set_quotas;
-          if (tx->state().counters.safe_mode && !first_by_right) return RefuseInSafeMode(op);
-          Directory* const root = tx->state().Root(command.ns);
-          if (root == nullptr) return Refuse(Code::kNoSuchNamespace, {std::to_string(command.ns)});
-          if (tx->state().IsMigrating(root) && !IsAllowedInMigration(caller, command.operation))
-            return Refuse(Code::kMigrating, {tx->state().migration.record().source});
-          const CallContext call{caller, root};
-          if constexpr (requires { Execute(tx, call, op); }) {
-            return Execute(tx, call, op);
-          } else {
-            return Refuse(Code::kNotSupportedYet, {"This call"});
-          }
         }
       },
       command.operation);
@@ -280,17 +274,6 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   return reply;
 }
 
-// Returns whether a query is about the whole cluster, whatever namespace its request names.
-bool IsClusterWide(const Query& query) {
-  return std::holds_alternative<ListVolumes>(query) || std::holds_alternative<FindBlock>(query) ||
-         std::holds_alternative<ListBlockRecoveries>(query) ||
-         std::holds_alternative<ListBlockFaults>(query) ||
-         std::holds_alternative<ListDeadObjects>(query) ||
-         std::holds_alternative<ListUsedObjects>(query) ||
-         std::holds_alternative<ListCaptures>(query) ||
-         std::holds_alternative<FindCapture>(query) || std::holds_alternative<FindExtent>(query);
-}
-
 // Sets `verdict` if `rows` rows suffice to check the subtree at `path`, and else returns the check.
 Namespace::LargeCheck TrySubtree(const State& state, const kv::View& view, NamespaceId ns,
                                  const Caller& caller, const std::string& path,
@@ -350,21 +333,13 @@ class Namespace::Impl {
     Directory* const root = state_->Root(request.ns);
     if (std::optional<Reply> refusal = RefuseReadUnderRecovery(state_->recovery)) {
       *reply = *std::move(refusal);
-    } else if (root == nullptr && !IsClusterWide(request.query)) {
+    } else if (root == nullptr && InfoOf(request.query).scope != Scope::kCluster) {
       *reply = Refuse(Code::kNoSuchNamespace, {std::to_string(request.ns)});
-    } else if (std::holds_alternative<GetSafeMode>(request.query)) {
-      *reply = jfs::ns::Answer(Truth{state_->counters.safe_mode});
     } else {
       std::optional<Caller> copy;
       const CallContext call{EffectiveCaller(*state_, request.caller, &copy), root,
                              &request.subtree};
-      const auto answer = [&](const auto& query) -> absl::StatusOr<Reply> {
-        if constexpr (requires { jfs::ns::Answer(*state_, view, call, query); }) {
-          return jfs::ns::Answer(*state_, view, call, query);
-        } else {
-          return Refuse(Code::kNotSupportedYet, {"This call"});
-        }
-      };
+      const auto answer = [&](const auto& query) { return Answer(*state_, view, call, query); };
       JFS_ASSIGN_OR_RETURN(*reply, std::visit(answer, request.query));
     }
     reply->position = state_->position();

@@ -19,14 +19,6 @@ namespace {
 // How long a master tells the leader that their logs have diverged, before it stops.
 constexpr Duration kDivergedReportTime = 3 * kSecond;
 
-// These must be possible while the mirror does not work.
-bool AboutMirror(const ns::Operation& operation) {
-  return std::holds_alternative<ns::BeginBackfill>(operation) ||
-         std::holds_alternative<ns::DisableMirror>(operation) ||
-         std::holds_alternative<ns::Supersede>(operation) ||
-         std::holds_alternative<ns::Reinstate>(operation);
-}
-
 }  // namespace
 
 RaftNode::RaftNode(Config config, kv::StateStore* store, Micros now, uint64_t seed)
@@ -269,7 +261,7 @@ void RaftNode::OnClientCommand(ClientCommand call) {
     refusal.reply.position = state()->position();
   } else if (!step.raft.ready || !running() || wrong_port || !state()->has_namespaces()) {
     refusal.outcome = ClientReply::Outcome::kNotReady;
-  } else if (IsSuperseded() && !ns::IsAllowedWhenSuperseded(operation)) {
+  } else if (IsSuperseded() && !ns::IsAllowed(operation, ns::Allowed::kWhenSuperseded)) {
     refusal.reply.code = ns::Code::kSuperseded;
     // A client that has heard of a position may rely on it, and the mirror will never have this
     // one.
@@ -282,7 +274,7 @@ void RaftNode::OnClientCommand(ClientCommand call) {
     refusal.reply.position = state()->position();
     // This reveals nothing of the tree, and the mirror may be stale until the upgrade is done.
     if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
-  } else if (AboutMirror(operation) && !config_.mirror.whole()) {
+  } else if (ns::IsAllowed(operation, ns::Allowed::kWithoutMirror) && !config_.mirror.whole()) {
     if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
     return calls_.Add(call, &out_);
   } else if (mirror_wait_.late()) {

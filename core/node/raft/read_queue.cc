@@ -62,7 +62,8 @@ void RejectRead(const StepContext& step, CallHandle call) {
 }  // namespace
 
 void ReadQueue::Add(const StepContext& step, const ClientRead& read) {
-  if (read.seen == ns::Position{} || !FollowerMayAnswer(read.request.query) || step.leads()) {
+  const bool for_leader = ns::InfoOf(read.request.query).answered_by == ns::AnsweredBy::kLeader;
+  if (read.seen == ns::Position{} || for_leader || step.leads()) {
     new_.push_back({.call = read.call, .request = read.request});
   } else if (!step.running() || read.request.ns == 0) {
     Redirect(step, read.call, kNoState);

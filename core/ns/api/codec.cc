@@ -1,37 +1,18 @@
 #include "core/ns/api/codec.h"
 
-#include <cstddef>
-#include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 
 #include "core/base/archive.h"
-#include "core/base/variant.h"
 #include "core/ns/api/error_text.h"
 
 namespace jfs::ns {
 namespace {
 
 constexpr uint8_t kBatchVersion = 2;
-
-// The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
-// new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
-// for calls that use a field which was added later.
-static_assert(std::variant_size_v<Operation> == 75);
-static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
-static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
-static_assert(std::is_same_v<std::variant_alternative_t<34, Operation>, SetAccessTime>);
-static_assert(std::is_same_v<std::variant_alternative_t<37, Operation>, DisableMirror>);
-static_assert(std::is_same_v<std::variant_alternative_t<41, Operation>, ClaimRecovered>);
-static_assert(std::is_same_v<std::variant_alternative_t<46, Operation>, ForgetObjects>);
-static_assert(std::is_same_v<std::variant_alternative_t<47, Operation>, BeginLineage>);
-static_assert(std::is_same_v<std::variant_alternative_t<49, Operation>, FinishBackfill>);
-static_assert(std::is_same_v<std::variant_alternative_t<50, Operation>, RenameNamespace>);
-static_assert(std::is_same_v<std::variant_alternative_t<53, Operation>, CancelToken>);
-static_assert(std::is_same_v<std::variant_alternative_t<56, Operation>, HoldObjects>);
-static_assert(std::is_same_v<std::variant_alternative_t<57, Operation>, FinalizeUpgrade>);
 constexpr uint8_t kFirstOperationVersion = 1;
 constexpr uint8_t kFirstReplyVersion = 2;
 
@@ -60,8 +41,9 @@ void GetFields(InArchive archive, Operation* operation) {
 
 // Sets *operation to an empty one with this number. Returns false if this version does not know the
 // number.
-bool Make(uint8_t number, Operation* operation) {
-  return number > 0 && EmplaceAlternative(number - 1, operation);
+template <typename... Ops>
+bool Make(uint8_t number, std::variant<Ops...>* operation) {
+  return ((number == Ops::kInfo.number && (operation->template emplace<Ops>(), true)) || ...);
 }
 
 // Of a command, between its version and its operation.
@@ -98,9 +80,7 @@ absl::Status DecodeCommand(Decoder* in, Command* command) {
 
 }  // namespace
 
-uint8_t OperationNumber(const Operation& operation) {
-  return static_cast<uint8_t>(operation.index() + 1);
-}
+uint8_t OperationNumber(const Operation& operation) { return InfoOf(operation).number; }
 
 std::string EncodeOperation(const Operation& operation) {
   std::string bytes;

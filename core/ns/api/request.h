@@ -13,6 +13,7 @@
 
 #include "core/base/time.h"
 #include "core/ns/api/acl_entry.h"
+#include "core/ns/api/call_info.h"
 #include "core/ns/api/encryption.h"
 #include "core/ns/api/object.h"
 #include "core/ns/api/query.h"
@@ -23,6 +24,9 @@
 
 // What a caller can ask of a namespace. The fields mean the same as in HDFS's ClientProtocol. Paths
 // are as the client sent them. The namespace checks them.
+//
+// A command is declared by its struct: `kInfo` (call_info.h) has its number and says how it is
+// treated, and `Fields` (core/base/archive.h) is its encoding in the log.
 namespace jfs::ns {
 
 // The number of one of the cluster's namespaces. CreateNamespace gives out numbers in order, from
@@ -71,6 +75,9 @@ struct Block {
   friend bool operator==(const Block&, const Block&) = default;
 };
 
+// As HDFS names it: "blk_1073741825_1001".
+std::string BlockText(const Block& block);
+
 // ---- Mutating calls of ClientProtocol ----
 
 struct Mkdirs {
@@ -81,9 +88,13 @@ struct Mkdirs {
   // of the umask.
   std::optional<uint16_t> unmasked = std::nullopt;
 
+  static constexpr auto kInfo = CommandInfo(1, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.mode, self.create_parent, self.unmasked);
   }
+  std::string SafeModeText() const { return "create directory " + path; }
+  AuditText AuditAs() const { return {"mkdirs", path}; }
 };
 
 // An EDEK that no other command has.
@@ -112,6 +123,9 @@ struct Create {
   // The leader sets this. In an encryption zone, the answer is kKeyNeeded unless it fits.
   std::optional<NewEdek> key = std::nullopt;
 
+  static constexpr auto kInfo =
+      CommandInfo(2, kVersion040, Scope::kNamespace, Allowed::kOnStagingPath, Needs::kNothing,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.mode, self.client_name, self.flags, self.create_parent, self.replication,
       self.block_size, self.unmasked, self.expired_lease);
@@ -119,6 +133,8 @@ struct Create {
       a.Choice(self.policy, StoragePolicy::kLast);
     if (a.Since(3, self.key.has_value())) a(self.key);
   }
+  std::string SafeModeText() const { return "create file" + path; }
+  AuditText AuditAs() const { return {"create", path}; }
 };
 
 // Opens an existing file for writing at its end.
@@ -131,10 +147,14 @@ struct Append {
   // first one stores it, and the others have a copy until then. Empty if there is none.
   std::string server = {};
 
+  static constexpr auto kInfo = CommandInfo(16, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kDataServers, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.client_name, self.new_block, self.expired_lease);
     if (a.Since(2, !self.server.empty())) a(self.server);
   }
+  std::string SafeModeText() const { return "append to file" + path; }
+  AuditText AuditAs() const { return {"append", path}; }
 };
 
 struct AddBlock {
@@ -145,10 +165,14 @@ struct AddBlock {
   uint32_t live_data_servers = 0;  // the number that the leader knows; 0 is refused, as in HDFS
   std::string server = {};         // as for Append
 
+  static constexpr auto kInfo =
+      CommandInfo(3, kVersion040, Scope::kNamespace, Allowed::kOnOpenStagingFile,
+                  Needs::kDataServers, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.client_name, self.file_id, self.previous, self.live_data_servers);
     if (a.Since(2, !self.server.empty())) a(self.server);
   }
+  std::string SafeModeText() const { return "add block to " + path; }
 };
 
 struct Complete {
@@ -157,9 +181,13 @@ struct Complete {
   InodeId file_id = 0;
   std::optional<Block> last;
 
+  static constexpr auto kInfo =
+      CommandInfo(4, kVersion040, Scope::kNamespace, Allowed::kOnOpenStagingFile, Needs::kNothing,
+                  Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.client_name, self.file_id, self.last);
   }
+  std::string SafeModeText() const { return "complete file " + path; }
 };
 
 // Removes the last block, if it is `block`.
@@ -169,9 +197,13 @@ struct AbandonBlock {
   std::string client_name;
   InodeId file_id = 0;
 
+  static constexpr auto kInfo =
+      CommandInfo(17, kVersion040, Scope::kNamespace, Allowed::kOnOpenStagingFile,
+                  Needs::kDataServers, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.block, self.path, self.client_name, self.file_id);
   }
+  std::string SafeModeText() const;
 };
 
 // Records how many bytes of the block that is being written are safe.
@@ -181,9 +213,13 @@ struct Fsync {
   InodeId file_id = 0;
   std::optional<uint64_t> last_block_length;
 
+  static constexpr auto kInfo =
+      CommandInfo(18, kVersion040, Scope::kNamespace, Allowed::kOnOpenStagingFile, Needs::kNothing,
+                  Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.client_name, self.file_id, self.last_block_length);
   }
+  std::string SafeModeText() const { return "fsync file " + path; }
 };
 
 // For a writer whose pipeline lost a data server: the block continues with a new generation stamp.
@@ -191,17 +227,27 @@ struct UpdateBlockForPipeline {
   Block block;
   std::string client_name;
 
+  static constexpr auto kInfo =
+      CommandInfo(19, kVersion040, Scope::kNamespace, Allowed::kOnOpenStagingFile,
+                  Needs::kDataServers, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.block, self.client_name); }
+  std::string SafeModeText() const {
+    return "get a new generation stamp and an access token for block";
+  }
 };
 struct UpdatePipeline {
   std::string client_name;
   Block old_block, new_block;
   std::string server = {};  // those that write the block from now on, as for Append
 
+  static constexpr auto kInfo =
+      CommandInfo(20, kVersion040, Scope::kNamespace, Allowed::kOnOpenStagingFile,
+                  Needs::kDataServers, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.client_name, self.old_block, self.new_block);
     if (a.Since(2, !self.server.empty())) a(self.server);
   }
+  std::string SafeModeText() const { return "Pipeline not updated"; }
 };
 
 // Takes the file away from its writer and closes it. If that is not possible yet, starts what is
@@ -210,7 +256,11 @@ struct RecoverLease {
   std::string path;
   std::string client_name;
 
+  static constexpr auto kInfo = CommandInfo(21, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.client_name); }
+  std::string SafeModeText() const { return "recover the lease of " + path; }
+  AuditText AuditAs() const { return {"recoverLease", path}; }
 };
 
 struct Truncate {
@@ -219,23 +269,37 @@ struct Truncate {
   std::string client_name;
   LeaseId expired_lease = 0;
 
+  static constexpr auto kInfo = CommandInfo(22, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.new_length, self.client_name, self.expired_lease);
   }
+  std::string SafeModeText() const { return "truncate for " + path; }
+  AuditText AuditAs() const { return {"truncate", path}; }
 };
 
 struct Concat {
   std::string target;
   std::vector<std::string> sources;
 
+  // It moves the rows of up to 10,000 blocks, and can be repeated at no cost.
+  static constexpr auto kInfo =
+      CommandInfo(23, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kNothing,
+                  Weight::kWholeShare, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.target, self.sources); }
+  std::string SafeModeText() const { return "concat " + target; }
+  AuditText AuditAs() const;
 };
 
 struct SetReplication {
   std::string path;
   uint32_t replication = 1;
 
+  static constexpr auto kInfo = CommandInfo(24, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.replication); }
+  std::string SafeModeText() const { return "set replication for " + path; }
+  AuditText AuditAs() const { return {"setReplication", path}; }
 };
 
 // kNone removes the inode's own policy.
@@ -243,10 +307,14 @@ struct SetStoragePolicy {
   std::string path;
   StoragePolicy policy = StoragePolicy::kNone;
 
+  static constexpr auto kInfo = CommandInfo(59, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) {
     a(self.path);
     a.Choice(self.policy, StoragePolicy::kLast);
   }
+  std::string SafeModeText() const;
+  AuditText AuditAs() const;
 };
 
 // Quotas of single storage types, in bytes. The key is the number of the type in Hadoop's protocol.
@@ -261,39 +329,68 @@ struct SetQuota {
   int64_t space = kUnchanged;  // bytes times replication
   uint8_t storage_type = 0;    // not 0: `space` is the quota of this type, see TypeQuotas
 
+  static constexpr auto kInfo = CommandInfo(25, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.names, self.space);
     if (a.Since(2, self.storage_type != 0)) a.Choice(self.storage_type, kLastStorageType);
   }
+  std::string SafeModeText() const { return "set quota on " + path; }
+  AuditText AuditAs() const;
 };
 
 struct ModifyAclEntries {
   std::string path;
   std::vector<AclEntry> entries;
 
+  static constexpr auto kInfo =
+      CommandInfo(26, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.entries); }
+  std::string SafeModeText() const { return "modify ACL entries on " + path; }
+  AuditText AuditAs() const { return {"modifyAclEntries", path}; }
 };
 struct RemoveAclEntries {
   std::string path;
   std::vector<AclEntry> entries;  // their permissions are ignored
 
+  static constexpr auto kInfo =
+      CommandInfo(27, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.entries); }
+  std::string SafeModeText() const { return "remove ACL entries on " + path; }
+  AuditText AuditAs() const { return {"removeAclEntries", path}; }
 };
 struct RemoveDefaultAcl {
   std::string path;
 
+  static constexpr auto kInfo =
+      CommandInfo(28, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path); }
+  std::string SafeModeText() const { return "remove default ACL entries on " + path; }
+  AuditText AuditAs() const { return {"removeDefaultAcl", path}; }
 };
 struct RemoveAcl {
   std::string path;
 
+  static constexpr auto kInfo =
+      CommandInfo(29, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path); }
+  std::string SafeModeText() const { return "remove ACL on " + path; }
+  AuditText AuditAs() const { return {"removeAcl", path}; }
 };
 struct SetAcl {
   std::string path;
   std::vector<AclEntry> entries;
 
+  static constexpr auto kInfo =
+      CommandInfo(30, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.entries); }
+  std::string SafeModeText() const { return "set ACL on " + path; }
+  AuditText AuditAs() const { return {"setAcl", path}; }
 };
 
 struct SetXAttr {
@@ -302,20 +399,33 @@ struct SetXAttr {
   XAttr xattr;
   uint32_t flags = kCreate | kReplace;
 
+  static constexpr auto kInfo =
+      CommandInfo(31, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kNothing,
+                  Weight::kByFields, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.xattr, self.flags); }
+  std::string SafeModeText() const { return "set XAttr on " + path; }
+  AuditText AuditAs() const { return {"setXAttr", path}; }
+  Work EstimateWork() const { return {.bytes = xattr.name.name.size() + xattr.value.size()}; }
 };
 struct RemoveXAttr {
   std::string path;
   XAttrName name;
 
+  static constexpr auto kInfo = CommandInfo(32, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.name); }
+  std::string SafeModeText() const { return "remove XAttr entry on " + path; }
+  AuditText AuditAs() const { return {"removeXAttr", path}; }
 };
 
 // Switches safe mode on or off. In safe mode all changes of the tree are refused. Superuser only.
 struct SetSafeMode {
   bool on = false;
 
+  static constexpr auto kInfo = CommandInfo(33, kVersion040, Scope::kCluster, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.on); }
+  AuditText AuditAs() const { return {on ? "safemode_enter" : "safemode_leave"}; }
 };
 
 // The outcome of a recursive permission check (subtree_check.h). Only the leader puts one into a
@@ -335,10 +445,15 @@ struct Delete {
   bool recursive = false;
   SubtreeVerdict subtree = {};
 
+  static constexpr auto kInfo =
+      CommandInfo(5, kVersion040, Scope::kNamespace, Allowed::kOnFullDisk | Allowed::kOnStagingPath,
+                  Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.recursive);
     if (a.Since(2, self.subtree.top != 0)) a(self.subtree);
   }
+  std::string SafeModeText() const { return "delete " + path; }
+  AuditText AuditAs() const { return {"delete", path}; }
 };
 
 // The old call. It answers false where rename2 throws an exception.
@@ -346,7 +461,13 @@ struct Rename {
   std::string source;
   std::string target;
 
+  static constexpr auto kInfo =
+      CommandInfo(6, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kNothing,
+                  Weight::kByFields, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.source, self.target); }
+  std::string SafeModeText() const { return "rename " + source; }
+  AuditText AuditAs() const { return {"rename", source, target}; }
+  Work EstimateWork() const { return {.bytes = source.size() + target.size()}; }
 };
 
 struct Rename2 {
@@ -356,10 +477,16 @@ struct Rename2 {
   bool to_trash = false;
   SubtreeVerdict subtree = {};
 
+  static constexpr auto kInfo =
+      CommandInfo(7, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kNothing,
+                  Weight::kByFields, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) {
     a(self.source, self.target, self.overwrite, self.to_trash);
     if (a.Since(2, self.subtree.top != 0)) a(self.subtree);
   }
+  std::string SafeModeText() const { return "rename " + source; }
+  AuditText AuditAs() const;
+  Work EstimateWork() const { return {.bytes = source.size() + target.size()}; }
 };
 
 struct SetTimes {
@@ -367,14 +494,23 @@ struct SetTimes {
   std::optional<WallMillis> mtime;  // unset: unchanged
   std::optional<WallMillis> atime;
 
+  static constexpr auto kInfo = CommandInfo(8, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.mtime, self.atime); }
+  std::string SafeModeText() const { return "set times " + path; }
+  AuditText AuditAs() const { return {"setTimes", path}; }
 };
 
 struct SetPermission {
   std::string path;
   uint16_t mode = 0;
 
+  static constexpr auto kInfo =
+      CommandInfo(9, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.mode); }
+  std::string SafeModeText() const { return "set permission for " + path; }
+  AuditText AuditAs() const { return {"setPermission", path}; }
 };
 
 struct SetOwner {
@@ -382,7 +518,12 @@ struct SetOwner {
   std::optional<std::string> user;  // unset: unchanged
   std::optional<std::string> group;
 
+  static constexpr auto kInfo =
+      CommandInfo(10, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kPermissionCheck,
+                  Weight::kUsual, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) { a(self.path, self.user, self.group); }
+  std::string SafeModeText() const { return "set owner for " + path; }
+  AuditText AuditAs() const { return {"setOwner", path}; }
 };
 
 // ---- Mutating calls of the jindo protocol ----
@@ -399,10 +540,16 @@ struct ImportFile {
   uint64_t block_size = 128 << 20;
   uint64_t length = 0;  // it is split into blocks of block_size
 
+  static constexpr auto kInfo =
+      CommandInfo(11, kVersion040, Scope::kNamespace, Allowed::kNormally, Needs::kNothing,
+                  Weight::kByFields, Audit::kLineWithOwner);
   static void Fields(auto& a, auto& self) {
     a(self.path, self.mode, self.user, self.group, self.mtime, self.atime, self.replication,
       self.block_size, self.length);
   }
+  std::string SafeModeText() const { return "create file" + path; }
+  AuditText AuditAs() const { return {"create", path}; }
+  Work EstimateWork() const { return {.rows = length / (block_size == 0 ? 1 : block_size)}; }
 };
 
 // Creates a namespace, if none has or had this name, and returns its id. The leader proposes it
@@ -410,6 +557,8 @@ struct ImportFile {
 struct CreateNamespace {
   std::string name;
 
+  static constexpr auto kInfo = CommandInfo(12, kVersion040, Scope::kCluster, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.name); }
 };
 
@@ -424,6 +573,8 @@ struct OpenVolume {
   std::string id;  // 16 random bytes
   NamespaceId ns = 0;
 
+  static constexpr auto kInfo = CommandInfo(43, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.uri, self.id);
     if (a.Since(2, self.ns != 0)) a(self.ns);
@@ -439,6 +590,8 @@ struct ReserveStamps {
   static constexpr uint32_t kConfirmGaps = 0, kKeptGaps = 32;
   uint32_t count = 1;
 
+  static constexpr auto kInfo = CommandInfo(44, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.count); }
 };
 
@@ -452,6 +605,8 @@ struct StoreBlock {
   uint64_t generation_stamp = 0;
   Object object;
 
+  static constexpr auto kInfo = CommandInfo(45, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.file_id, self.block, self.generation_stamp, self.object);
   }
@@ -473,6 +628,8 @@ struct EndBlockRecovery {
   // records that as BlockFault::kIncomplete.
   bool forced = false;
 
+  static constexpr auto kInfo = CommandInfo(46, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.file_id, self.block, self.object);
     if (a.Since(2, !self.server.empty())) a(self.server);
@@ -497,6 +654,8 @@ struct MarkBlock {
   uint64_t stamp = 0;  // of the object
   BlockFault fault = BlockFault::kNone;
 
+  static constexpr auto kInfo = CommandInfo(55, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.file_id, self.block, self.stamp);
     a.Choice(self.fault, BlockFault::kIncomplete);
@@ -507,6 +666,8 @@ struct MarkBlock {
 struct ForgetObjects {
   std::vector<DeadObjectId> objects;
 
+  static constexpr auto kInfo = CommandInfo(47, kVersion040, Scope::kStorage, Allowed::kOnFullDisk,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.objects); }
 };
 
@@ -514,6 +675,9 @@ struct ForgetObjects {
 
 // Only carries log time forward. The leader sends it while something can expire.
 struct Advance {
+  static constexpr auto kInfo = CommandInfo(13, kVersion040, Scope::kCluster,
+                                            Allowed::kOnFullDisk | Allowed::kAsNoOpInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto&, auto&) {}
 };
 
@@ -521,6 +685,9 @@ struct Advance {
 struct FinishDeletes {
   uint32_t max_rows = 1000;
 
+  static constexpr auto kInfo = CommandInfo(14, kVersion040, Scope::kCluster,
+                                            Allowed::kOnFullDisk | Allowed::kAsNoOpInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.max_rows); }
 };
 
@@ -532,6 +699,9 @@ struct ReleaseLease {
   LeaseId lease = 0;
   uint64_t max_files = 0;  // only so many, those with the lowest ids; 0: all
 
+  static constexpr auto kInfo =
+      CommandInfo(34, kVersion040, Scope::kCluster, Allowed::kAsNoOpInRecovery, Needs::kNothing,
+                  Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.holder, self.lease);
     if (a.Since(2, self.max_files != 0)) a(self.max_files);
@@ -544,7 +714,11 @@ struct SetAccessTime {
   std::string path;
   InodeId file_id = 0;
 
+  static constexpr auto kInfo =
+      CommandInfo(35, kVersion040, Scope::kNamespace, Allowed::kAsNoOpInRecovery, Needs::kNothing,
+                  Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.path, self.file_id); }
+  std::string SafeModeText() const { return "set times " + path; }
 };
 
 // The versions of the namespace's semantics. All masters must apply a command alike, so a cluster
@@ -574,6 +748,8 @@ inline constexpr uint64_t kNewestRules = kZoneRules;
 struct FinalizeUpgrade {
   uint64_t rules = kNewestRules;
 
+  static constexpr auto kInfo = CommandInfo(58, kVersion040, Scope::kCluster, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     // The version byte is the only field.
     a.Since(2, self.rules > kIsolationRules);
@@ -582,6 +758,7 @@ struct FinalizeUpgrade {
     a.Since(5, self.rules > kSnapshotRules);
     a.Assign(self.rules, kIsolationRules + a.version() - 1);
   }
+  AuditText AuditAs() const { return {"finalizeUpgrade"}; }
 };
 
 // What a site may change from kAuthorityRules on. The defaults are those of HDFS.
@@ -622,6 +799,8 @@ struct SetLimits {
   uint32_t max_snapshots = 65536;              // of one directory
   uint64_t event_bytes = uint64_t{256} << 20;  // of the event log
 
+  static constexpr auto kInfo = CommandInfo(15, kVersion040, Scope::kCluster, Allowed::kInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     FirstFields(a, self);
     if (a.Since(2, self.rules != kFirstRules)) a(self.rules);
@@ -651,6 +830,8 @@ struct SetMirror {
   // The journal of the mirror is to be the log of this cluster (MirrorRecord::whole).
   bool whole = false;
 
+  static constexpr auto kInfo = CommandInfo(36, kVersion040, Scope::kCluster, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.on, self.outbox_bytes);
     if (a.Since(2, self.whole)) a(self.whole);
@@ -662,6 +843,9 @@ struct MirrorProgress {
   uint64_t sequence = 0;
   std::optional<uint64_t> floor = {};  // see MirrorRecord
 
+  static constexpr auto kInfo = CommandInfo(37, kVersion040, Scope::kCluster,
+                                            Allowed::kOnFullDisk | Allowed::kAsNoOpInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.sequence);
     if (a.Since(2, self.floor.has_value())) a(self.floor);
@@ -672,6 +856,9 @@ struct MirrorProgress {
 struct FinishBackfill {
   uint64_t begins = 0;
 
+  static constexpr auto kInfo =
+      CommandInfo(50, kVersion040, Scope::kCluster, Allowed::kAsNoOpInRecovery, Needs::kNothing,
+                  Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.begins); }
 };
 
@@ -693,6 +880,8 @@ struct BeginRecovery : outbox::Carried {
   // Only from a bucket: where the mirror has this state. Only the loader knows what the bytes mean.
   std::string slot = {};
 
+  static constexpr auto kInfo = CommandInfo(39, kVersion040, Scope::kRecovery, Allowed::kInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.cluster, self.lineage, self.last, self.chain, self.checkpoint, self.checkpoint_chain);
     Carried::Fields(a, self);
@@ -715,6 +904,8 @@ struct LoadRows {
   std::string from, to;
   std::vector<Row> rows;
 
+  static constexpr auto kInfo = CommandInfo(40, kVersion040, Scope::kRecovery, Allowed::kInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.from, self.to, self.rows); }
 };
 
@@ -726,6 +917,8 @@ struct FinishRecovery {
   bool ok = false;
   std::string reason;
 
+  static constexpr auto kInfo = CommandInfo(41, kVersion040, Scope::kRecovery, Allowed::kInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.ok, self.reason); }
 };
 
@@ -750,6 +943,8 @@ struct ClaimRecovered {
   uint64_t skip = 0;  // as in BeginLineage
   FencingToken fencing_token = {};
 
+  static constexpr auto kInfo = CommandInfo(42, kVersion040, Scope::kRecovery, Allowed::kInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.lineage, self.mirror_on, self.outbox_bytes);
     if (a.Since(2, self.whole)) a(self.whole);
@@ -770,6 +965,8 @@ struct ClaimRecovered {
 struct BeginLineage {
   uint64_t skip = 0;  // how many ids to leave out, at most kMostSkipped
 
+  static constexpr auto kInfo = CommandInfo(48, kVersion040, Scope::kRecovery, Allowed::kInRecovery,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.skip); }
 };
 inline constexpr uint64_t kMostSkipped = uint64_t{1} << 46;
@@ -778,7 +975,11 @@ inline constexpr uint64_t kMostSkipped = uint64_t{1} << 46;
 
 // Ends the use of the mirror. The mirror keeps what it has. Superuser only.
 struct DisableMirror {
+  static constexpr auto kInfo =
+      CommandInfo(38, kVersion040, Scope::kCluster, Allowed::kOnFullDisk | Allowed::kWithoutMirror,
+                  Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto&, auto&) {}
+  AuditText AuditAs() const { return {"disableMirror"}; }
 };
 
 // Gives a namespace another name. Everything in it stays as it is. The old name goes on leading to
@@ -787,7 +988,12 @@ struct DisableMirror {
 struct RenameNamespace {
   std::string from, to;
 
+  static constexpr auto kInfo =
+      CommandInfo(51, kVersion040, Scope::kNamespace, Allowed::kInMigration, Needs::kNothing,
+                  Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.from, self.to); }
+  std::string SafeModeText() const { return "rename namespace " + from; }
+  AuditText AuditAs() const { return {"renameNamespace", from, to}; }
 };
 
 // Begins to build the mirror anew, from the state as it is now and all changes from here on. This
@@ -799,9 +1005,13 @@ struct BeginBackfill {
   // The leader begins by itself, which it may do only if the mirror is stale.
   bool only_if_stale = false;
 
+  static constexpr auto kInfo =
+      CommandInfo(49, kVersion040, Scope::kCluster, Allowed::kWithoutMirror, Needs::kNothing,
+                  Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     a(self.outbox_bytes, self.replaces, self.only_if_stale);
   }
+  AuditText AuditAs() const { return {"backfillMirror"}; }
 };
 
 // Reports that an operator has copied all objects of a volume to another place. Superuser only.
@@ -809,7 +1019,11 @@ struct MoveVolume {
   uint32_t number = 0;
   std::string uri;
 
+  static constexpr auto kInfo =
+      CommandInfo(56, kVersion040, Scope::kStorage, Allowed::kWhenSuperseded, Needs::kNothing,
+                  Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.number, self.uri); }
+  AuditText AuditAs() const;
 };
 
 // Keeps garbage collection from deleting objects that a backup or an undelete needs: those that
@@ -820,7 +1034,11 @@ struct HoldObjects {
   uint64_t since = 0;   // a packed Position; 0 also holds what is garbage already
   uint64_t millis = 0;  // from now on; 0 releases the hold
 
+  static constexpr auto kInfo =
+      CommandInfo(57, kVersion040, Scope::kStorage, Allowed::kWhenSuperseded, Needs::kNothing,
+                  Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.id, self.since, self.millis); }
+  AuditText AuditAs() const { return {millis == 0 ? "releaseObjects" : "holdObjects"}; }
 };
 // The hold with which a cluster keeps the promises of its predecessors. It also covers objects that
 // the cluster has never known. From kAuthorityRules on, only a release shortens it.
@@ -834,6 +1052,8 @@ inline constexpr uint64_t kAllHolds = UINT64_MAX;
 struct SetFencingToken {
   FencingToken fencing_token;
 
+  static constexpr auto kInfo = CommandInfo(60, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.fencing_token); }
 };
 
@@ -843,13 +1063,21 @@ struct Supersede {
   uint64_t epoch = 0;
   bool mirror_lost = false;
 
+  static constexpr auto kInfo = CommandInfo(61, kVersion040, Scope::kStorage,
+                                            Allowed::kWithoutMirror | Allowed::kWhenSuperseded,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.epoch, self.mirror_lost); }
+  AuditText AuditAs() const { return {"supersede"}; }
 };
 
 // An operator chooses a superseded cluster, which owns its block store again. If it has lost its
 // mirror, that becomes stale.
 struct Reinstate {
+  static constexpr auto kInfo = CommandInfo(62, kVersion040, Scope::kStorage,
+                                            Allowed::kWithoutMirror | Allowed::kWhenSuperseded,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto&, auto&) {}
+  AuditText AuditAs() const { return {"claimStore"}; }
 };
 
 // The replicated settings of a cluster, by name (core/node/raft/settings_agreement.h).
@@ -869,6 +1097,8 @@ inline constexpr char kAuthorSetting[] = "author";
 struct SetSettings {
   Settings settings;
 
+  static constexpr auto kInfo = CommandInfo(63, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.settings); }
 };
 
@@ -877,6 +1107,8 @@ struct DiscardObject {
   BlockId block = 0;
   Object object;
 
+  static constexpr auto kInfo = CommandInfo(64, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.block, self.object); }
 };
 
@@ -887,27 +1119,45 @@ struct AllowSnapshots {
   std::string path;
   bool allow = true;
 
+  static constexpr auto kInfo = CommandInfo(65, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.allow); }
+  std::string SafeModeText() const;
+  AuditText AuditAs() const { return {allow ? "allowSnapshot" : "disallowSnapshot", path}; }
 };
 
 struct CreateSnapshot {
   std::string path;
   std::string name;  // empty: one is made of the time
 
+  // It looks at all open files with synced bytes.
+  static constexpr auto kInfo = CommandInfo(66, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kWholeShare, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.name); }
+  std::string SafeModeText() const { return "create snapshot for " + path; }
+  AuditText AuditAs() const { return {"createSnapshot", path}; }
 };
 
 struct DeleteSnapshot {
   std::string path, name;
 
+  static constexpr auto kInfo =
+      CommandInfo(67, kVersion040, Scope::kNamespace, Allowed::kOnFullDisk, Needs::kNothing,
+                  Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.name); }
+  std::string SafeModeText() const { return "delete snapshot for " + path; }
+  AuditText AuditAs() const;
 };
 
 // A renamed snapshot no longer belongs to the schedule that has taken it.
 struct RenameSnapshot {
   std::string path, name, new_name;
 
+  static constexpr auto kInfo = CommandInfo(68, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.name, self.new_name); }
+  std::string SafeModeText() const { return "rename snapshot for " + path; }
+  AuditText AuditAs() const;
 };
 
 // Replaces the schedule of a snapshottable directory. For its owner.
@@ -915,14 +1165,21 @@ struct ScheduleSnapshots {
   std::string path;
   SnapshotSchedule schedule;
 
+  static constexpr auto kInfo = CommandInfo(69, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.schedule); }
+  std::string SafeModeText() const { return "schedule snapshots for " + path; }
+  AuditText AuditAs() const { return {"scheduleSnapshots", path}; }
 };
 
 // Takes a scheduled snapshot if it is due, and then deletes the oldest. The leader proposes it.
 struct RunSchedule {
   InodeId root = 0;
 
+  static constexpr auto kInfo = CommandInfo(70, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) { a(self.root); }
+  std::string SafeModeText() const { return "take a scheduled snapshot"; }
 };
 
 // Reports that a data server has stored the bytes of a Capture. An object that comes too late
@@ -933,6 +1190,8 @@ struct StoreCapture {
   uint64_t last_stamp = 0;  // as the server knew it when it chose the bytes
   Object object;
 
+  static constexpr auto kInfo = CommandInfo(71, kVersion040, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.block, self.snapshot, self.last_stamp, self.object);
   }
@@ -945,7 +1204,11 @@ struct CreateZone {
   std::string path;
   ZoneKey key;
 
+  static constexpr auto kInfo = CommandInfo(72, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.key); }
+  std::string SafeModeText() const { return "create encryption zone on " + path; }
+  AuditText AuditAs() const { return {"createEncryptionZone", path}; }
 };
 
 // Starts or cancels the re-encryption of the zone at `path`. The answer to a start is kKeyNeeded
@@ -955,7 +1218,11 @@ struct ReencryptZone {
   bool start = true;
   std::string key_name = {}, version = {};
 
+  static constexpr auto kInfo = CommandInfo(73, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.path, self.start, self.key_name, self.version); }
+  std::string SafeModeText() const { return "re-encrypt " + path; }
+  AuditText AuditAs() const { return {"reencryptEncryptionZone", path}; }
 };
 
 // Records one page of a re-encryption, unless that has ended or its cursor is no longer `from`.
@@ -973,9 +1240,12 @@ struct ReplaceEdeks {
   std::vector<One> files = {};
   uint64_t failures = 0;
 
+  static constexpr auto kInfo = CommandInfo(74, kVersion040, Scope::kNamespace, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.zone, self.began, self.from, self.to, self.files, self.failures);
   }
+  std::string SafeModeText() const { return "re-encrypt"; }
 };
 
 // One step of a migration from HDFS (migration.h). Superuser only. Each step may be repeated.
@@ -985,12 +1255,18 @@ struct Migrate {
   uint64_t id = 0;             // Migration::id; ignored by kBegin
   std::string arguments = {};  // as the tool has encoded them
 
+  static constexpr auto kInfo = CommandInfo(75, kVersion040, Scope::kNamespace, Allowed::kByFields,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     a.Choice(self.step, Step::kAbort);
     a(self.id, self.arguments);
   }
+  Allowed AllowedFlags() const;
+  std::string SafeModeText() const { return "migrate"; }
+  AuditText AuditAs() const;
 };
 
+// In any order: the log has the numbers from `kInfo`.
 using Operation = std::variant<
     Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
     ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
@@ -1003,6 +1279,10 @@ using Operation = std::variant<
     SetStoragePolicy, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
     StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
+
+const CommandInfo& InfoOf(const Operation& operation);
+// Returns whether the command has this flag, in its `kInfo` or by its fields.
+bool IsAllowed(const Operation& operation, Allowed flag);
 
 template <typename Op, typename... Ops>
 inline constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/base/time.h"
+#include "core/ns/api/call_info.h"
 
 // Delegation tokens. A token lets a task log in without a ticket of Kerberos. It holds for all
 // namespaces of the cluster. docs/internals/decisions/0021-tokens.md has the reasons.
@@ -49,9 +50,14 @@ struct IssueToken {
   uint64_t renew_millis = 0;  // it expires after so much log time, unless it is renewed
   uint64_t max_millis = 0;    // no renewal keeps it for longer
 
+  static constexpr auto kInfo = CommandInfo(52, kVersion040, Scope::kNamespace,
+                                            Allowed::kWhenSuperseded | Allowed::kInMigration,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
     a(self.owner, self.renewer, self.real_user, self.password, self.renew_millis, self.max_millis);
   }
+  std::string SafeModeText() const { return "issue delegation token"; }
+  AuditText AuditAs() const { return {"getDelegationToken"}; }
 };
 
 // Lets a token live for `renew_millis` from now. Only for its renewer.
@@ -59,19 +65,31 @@ struct RenewToken {
   Token token;
   uint64_t renew_millis = 0;
 
+  static constexpr auto kInfo = CommandInfo(53, kVersion040, Scope::kNamespace,
+                                            Allowed::kWhenSuperseded | Allowed::kInMigration,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.token, self.renew_millis); }
+  std::string SafeModeText() const { return "renew delegation token"; }
+  AuditText AuditAs() const;
 };
 
 // Ends a token. Only for its owner and its renewer.
 struct CancelToken {
   TokenIdentifier identifier;
 
+  static constexpr auto kInfo = CommandInfo(54, kVersion040, Scope::kNamespace,
+                                            Allowed::kWhenSuperseded | Allowed::kInMigration,
+                                            Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) { a(self.identifier); }
+  std::string SafeModeText() const { return "cancel delegation token"; }
+  AuditText AuditAs() const;
 };
 
 // Asks for a token with its password, to check a login. Only a master itself may ask this.
 struct FindToken {
   TokenIdentifier identifier;
+
+  static constexpr auto kInfo = QueryInfo(Scope::kNamespace, AnsweredBy::kAnyMaster, Audit::kNone);
 };
 
 }  // namespace jfs::ns

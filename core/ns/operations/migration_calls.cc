@@ -289,18 +289,14 @@ absl::StatusOr<uint64_t> ListUnfinished(const State& state, const kv::View& view
 }  // namespace
 
 bool IsAllowedInMigration(const Caller& caller, const Operation& operation) {
-  return std::visit(
-      [&caller]<typename Op>(const Op& op) {
-        if constexpr (kIsOneOf<Op, Create, Delete>) {
-          return caller.superuser && IsStagingPath(op.path);
-        } else if constexpr (kIsOneOf<Op, AddBlock, AbandonBlock, UpdateBlockForPipeline,
-                                      UpdatePipeline, Fsync, Complete>) {
-          return caller.superuser;  // only staging files are open
-        } else {
-          return kIsOneOf<Op, Migrate, IssueToken, RenewToken, CancelToken, RenameNamespace>;
-        }
-      },
-      operation);
+  if (IsAllowed(operation, Allowed::kInMigration)) return true;
+  if (!caller.superuser) return false;
+  if (IsAllowed(operation, Allowed::kOnOpenStagingFile)) return true;
+  const auto has_staging_path = [](const auto& op) {
+    if constexpr (requires { op.path; }) return IsStagingPath(op.path);
+    return false;
+  };
+  return IsAllowed(operation, Allowed::kOnStagingPath) && std::visit(has_staging_path, operation);
 }
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Migrate& op) {

@@ -132,10 +132,6 @@ bool SameBlock(const std::optional<Block>& given, const std::optional<StoredBloc
   return given->id == stored->block.id && given->generation_stamp == stored->block.generation_stamp;
 }
 
-std::string BlockText(const Block& block) {
-  return "blk_" + std::to_string(block.id) + "_" + std::to_string(block.generation_stamp);
-}
-
 uint64_t StoredBytes(const FileRecord& file, const Block& last) {
   return std::min(last.object.bytes, file.truncated_block_bytes.value_or(last.object.bytes));
 }

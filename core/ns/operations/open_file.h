@@ -67,8 +67,6 @@ absl::StatusOr<std::optional<StoredBlock>> BlockFromEnd(Transaction* tx, const F
 // Returns whether id and generation stamp are the same, or both blocks are missing.
 bool SameBlock(const std::optional<Block>& given, const std::optional<StoredBlock>& stored);
 
-std::string BlockText(const Block& block);
-
 // Returns how many bytes of the last block are in its object. The object may have more, which a
 // truncation has removed from the block.
 uint64_t StoredBytes(const FileRecord& file, const Block& last);

@@ -113,6 +113,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const ListOpenFiles& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const GetSafeMode& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const struct CheckAccess& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const GetAclStatus& query);

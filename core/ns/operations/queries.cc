@@ -288,4 +288,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   return Answer(std::move(page));
 }
 
+absl::StatusOr<Reply> Answer(const State& state, const kv::View&, const CallContext&,
+                             const GetSafeMode&) {
+  return Answer(Truth{state.counters.safe_mode});
+}
+
 }  // namespace jfs::ns

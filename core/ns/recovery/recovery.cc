@@ -10,7 +10,6 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/base/overload.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/error_text.h"
 #include "core/ns/recovery/loaded_row.h"
@@ -208,26 +207,10 @@ absl::StatusOr<std::string> FaultOf(const State& state, const kv::View& view) {
 }  // namespace
 
 std::optional<Reply> AnswerUnderRecovery(const State& state, const Operation& operation) {
-  using Answer = std::optional<Reply>;
-  if (state.recovery.state == RecoveryState::kNone) return std::nullopt;
-  return std::visit(Overload{
-                        [](const BeginRecovery&) -> Answer { return std::nullopt; },
-                        [](const LoadRows&) -> Answer { return std::nullopt; },
-                        [](const FinishRecovery&) -> Answer { return std::nullopt; },
-                        [](const ClaimRecovered&) -> Answer { return std::nullopt; },
-                        [](const BeginLineage&) -> Answer { return std::nullopt; },
-                        // Settings of the cluster, not of the tree.
-                        [](const SetLimits&) -> Answer { return std::nullopt; },
-                        // The leader sends these by itself. They succeed without doing anything.
-                        [](const Advance&) -> Answer { return Reply{}; },
-                        [](const FinishDeletes&) -> Answer { return Reply{}; },
-                        [](const ReleaseLease&) -> Answer { return Reply{}; },
-                        [](const SetAccessTime&) -> Answer { return Reply{}; },
-                        [](const MirrorProgress&) -> Answer { return Reply{}; },
-                        [](const FinishBackfill&) -> Answer { return Reply{}; },
-                        [](const auto&) -> Answer { return Refuse(Code::kRecoveryMode, {}); },
-                    },
-                    operation);
+  if (state.recovery.state == RecoveryState::kNone || IsAllowed(operation, Allowed::kInRecovery))
+    return std::nullopt;
+  return IsAllowed(operation, Allowed::kAsNoOpInRecovery) ? Reply{}
+                                                          : Refuse(Code::kRecoveryMode, {});
 }
 
 std::optional<Reply> RefuseReadUnderRecovery(const RecoveryRecord& recovery) {

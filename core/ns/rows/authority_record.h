@@ -34,10 +34,6 @@ struct AuthorityRecord {
 std::string EncodeRecord(const AuthorityRecord& record);
 bool DecodeRecord(std::string_view bytes, AuthorityRecord* record);
 
-// Returns whether a superseded cluster takes this command: what an operator needs to read its files
-// or to choose it.
-bool IsAllowedWhenSuperseded(const Operation& operation);
-
 }  // namespace jfs::ns
 
 #endif  // CORE_NS_ROWS_AUTHORITY_RECORD_H_

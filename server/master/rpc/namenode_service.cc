@@ -39,12 +39,7 @@ bool RestsOnFacts(const protocol::Plan& plan) {
   if (plan.category == protocol::Category::kUnchecked) return false;
   const auto* mutation = std::get_if<protocol::Mutation>(&plan.action);
   if (mutation == nullptr) return std::holds_alternative<protocol::Refusal>(plan.action);
-  const ns::Operation& operation = mutation->operation;
-  return std::holds_alternative<ns::Append>(operation) ||
-         std::holds_alternative<ns::AddBlock>(operation) ||
-         std::holds_alternative<ns::AbandonBlock>(operation) ||
-         std::holds_alternative<ns::UpdateBlockForPipeline>(operation) ||
-         std::holds_alternative<ns::UpdatePipeline>(operation);
+  return ns::HasFlag(ns::InfoOf(mutation->operation).needs, ns::Needs::kDataServers);
 }
 
 // Under earlier rules the namespace stores these attributes, but lets plaintext into their zone.
