@@ -468,6 +468,7 @@ void AddTreeRows(RowSamples* rows) {
                              const bool ok = DecodeXAttrValue(bytes, &value);
                              return ok ? Recoded(EncodeXAttrValue(value)) : std::nullopt;
                            }});
+  rows->Key("reserved", PrefixOf(Prefix::kReserved, 16400));
   rows->Row("namespace", NamespaceKey(3), NamespaceRecord{"prod", 16385});
   rows->Value("namespace.3", NamespaceRecord{"prod", 16385, {"old", "test"}});
   rows->Value("namespace.4", NamespaceRecord{"prod", 16385, {"old", "test"}, kSettings});
@@ -602,9 +603,9 @@ TEST(FormatsTest, Rows) {
   for (const auto add : {AddTreeRows, AddObjectRows, AddSnapshotRows, AddMetaRows, AddLocalRows})
     add(&rows);
   ExpectRecorded("rows.txt", rows.samples);
-  for (char prefix = 'a'; prefix <= 'z'; ++prefix) {
-    const auto is_of_kind = [&](const std::string& key) { return key.starts_with(prefix); };
-    EXPECT_TRUE(std::ranges::any_of(rows.keys, is_of_kind)) << "no sample of " << prefix;
+  for (const RowKind& kind : kRowKinds) {
+    const auto is_of_kind = [&](const std::string& key) { return KindOf(key) == &kind; };
+    EXPECT_TRUE(std::ranges::any_of(rows.keys, is_of_kind)) << "no sample of " << kind.name;
   }
 }
 

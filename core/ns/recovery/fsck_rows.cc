@@ -28,56 +28,49 @@ class RowReader {
     } else if (IsIndexKey(key)) {
       rows_.index_rows.emplace(key, value);
     }
-    if (key.empty() || key[0] < 'a' || key[0] > 'z') return;  // not the namespace's
+    const RowKind* const kind = KindOf(key);
+    if (kind == nullptr && !key.starts_with(kExtensionByte)) return;  // not the namespace's
     const bool is_hash = key == MetaKey(MetaRow::kStateHash);
     if (!is_hash) rows_.hash += RowHash(key, value);
-    bool good = false;
-    switch (static_cast<Prefix>(key[0])) {
+    if (kind == nullptr || !RowOfKind(kind->prefix, key, value))
+      findings_.AddAnyway("row ", KeyText(key), " cannot be decoded");
+  }
+
+ private:
+  // Each of these returns false if the row cannot be decoded.
+
+  bool RowOfKind(Prefix prefix, std::string_view key, std::string_view value) {
+    switch (prefix) {
       case Prefix::kBlock:
-        good = BlockRow(key, value);
-        break;
+        return BlockRow(key, value);
       case Prefix::kDeadObject:
-        good = DeadObjectRow(key, value);
-        break;
+        return DeadObjectRow(key, value);
       case Prefix::kDirectory:
-        good = DirectoryRow(key, value);
-        break;
+        return DirectoryRow(key, value);
       case Prefix::kEntry:
-        good = EntryRow(key, value);
-        break;
+        return EntryRow(key, value);
       case Prefix::kFault:
-        good = FaultRowOf(key, value);
-        break;
+        return FaultRowOf(key, value);
       case Prefix::kHold:
-        good = HoldRow(key, value);
-        break;
+        return HoldRow(key, value);
       case Prefix::kPendingDelete:
-        good = PendingDeleteRow(key, value);
-        break;
+        return PendingDeleteRow(key, value);
       case Prefix::kMeta:
-        good = MetaRowOf(key, value);
-        break;
+        return MetaRowOf(key, value);
       case Prefix::kNamespace:
-        good = NamespaceRow(key, value);
-        break;
+        return NamespaceRow(key, value);
       case Prefix::kFilePlace:
-        good = FilePlaceRow(key, value);
-        break;
+        return FilePlaceRow(key, value);
       case Prefix::kOpenFile:
-        good = OpenFileRow(key, value);
-        break;
+        return OpenFileRow(key, value);
       case Prefix::kOutbox:
-        good = OutboxRowOf(key, value);
-        break;
+        return OutboxRowOf(key, value);
       case Prefix::kRetry:
-        good = RetryRow(key, value);
-        break;
+        return RetryRow(key, value);
       case Prefix::kToken:
-        good = DecodeTokenRow(key, value).has_value();
-        break;
+        return DecodeTokenRow(key, value).has_value();
       case Prefix::kVolume:
-        good = VolumeRow(key, value);
-        break;
+        return VolumeRow(key, value);
       case Prefix::kKeptNames:
       case Prefix::kCapture:
       case Prefix::kKeptIndex:
@@ -85,28 +78,24 @@ class RowReader {
       case Prefix::kSavedRow:
       case Prefix::kStoredCapture:
       case Prefix::kSnapshot:
-        good = SnapshotRow(key, value);
-        break;
+        return SnapshotRow(key, value);
       case Prefix::kEvents: {
         EventRow row;
-        good = DecodeRecord(value, &row);
-        break;
+        return DecodeRecord(value, &row);
       }
       case Prefix::kMigration:
-        good = MigrationRow(key, value);
-        break;
+        return MigrationRow(key, value);
       case Prefix::kZone:
-        good = ZoneRow(key, value);
-        break;
+        return ZoneRow(key, value);
       case Prefix::kXAttr:
-        good = XAttrRow(key, value);
-        break;
+        return XAttrRow(key, value);
+      case Prefix::kReserved: {
+        InodeId inode = 0;
+        return ParseInodeKey(key, prefix, &inode);
+      }
     }
-    if (!good) findings_.AddAnyway("row ", KeyText(key), " cannot be decoded");
+    return false;
   }
-
- private:
-  // Each of these returns false if the row cannot be decoded.
 
   bool BlockRow(std::string_view key, std::string_view value) {
     InodeId file = 0;

@@ -7,6 +7,7 @@
 #include "core/ns/api/migration.h"
 #include "core/ns/recovery/snapshot_audit.h"
 #include "core/ns/rows/keys.h"
+#include "core/ns/rows/mirror_record.h"
 #include "core/ns/rows/records.h"
 
 namespace jfs::ns {
@@ -20,7 +21,8 @@ class Parser {
 
   void Parse() {
     if (key_.empty()) return Fail("has no key");
-    switch (static_cast<Prefix>(key_[0])) {
+    if (!IsMirrored(key_)) return Fail("is of a kind that is not mirrored");
+    switch (KindOf(key_)->prefix) {
       case Prefix::kBlock:
         return ParseBlock();
       case Prefix::kDeadObject:
@@ -55,6 +57,9 @@ class Parser {
       case Prefix::kStoredCapture:
       case Prefix::kSnapshot:
         return ParseSnapshotRow();
+      case Prefix::kReserved:
+        return ParseReserved();
+      // These are not mirrored.
       case Prefix::kEvents:
       case Prefix::kFilePlace:
       case Prefix::kMeta:
@@ -63,7 +68,7 @@ class Parser {
       case Prefix::kToken:
         break;
     }
-    Fail("is of a kind that is not mirrored");
+    Fail("is of a kind that a recovery cannot load");
   }
 
  private:
@@ -218,6 +223,12 @@ class Parser {
     Key(ParseInodeKey(key_, Prefix::kZone, &root));
     Ids({root});
     if (Reencryption record; Value(&record)) out_.feature_level = kZoneFeatureLevel;
+  }
+
+  void ParseReserved() {
+    InodeId inode = 0;
+    Key(ParseInodeKey(key_, Prefix::kReserved, &inode));
+    Ids({inode});
   }
 
   void ParseXAttr() {

@@ -11,9 +11,24 @@
 namespace jfs::ns {
 namespace {
 
+constexpr bool IsExtension(Prefix prefix) { return static_cast<uint16_t>(prefix) > UINT8_MAX; }
+
+constexpr bool ArePrefixesValid() {
+  uint16_t before = 0;
+  for (const RowKind& kind : kRowKinds) {
+    const auto bytes = static_cast<uint16_t>(kind.prefix);
+    const bool is_letter = bytes >= 'a' && bytes <= 'z';
+    if (bytes <= before || !(is_letter || bytes >> 8 == kExtensionByte)) return false;
+    before = bytes;
+  }
+  return true;
+}
+static_assert(ArePrefixesValid(), "each kind of row needs a prefix of its own, in rising order");
+
 std::string Start(Prefix prefix, size_t size) {
   std::string key;
   key.reserve(size);
+  if (IsExtension(prefix)) key.push_back(kExtensionByte);
   key.push_back(static_cast<char>(prefix));
   return key;
 }
@@ -24,9 +39,22 @@ std::string WithNumber(Prefix prefix, uint64_t number, size_t extra = 0) {
   return key;
 }
 
-bool TakePrefix(Decoder* in, Prefix prefix) { return in->U8() == static_cast<uint8_t>(prefix); }
+// Returns no enumerator unless the key is the namespace's.
+Prefix GetPrefix(Decoder* in) {
+  const uint8_t first = in->U8();
+  return static_cast<Prefix>(first == kExtensionByte ? ExtensionPrefix(in->U8()) : first);
+}
+
+bool TakePrefix(Decoder* in, Prefix prefix) { return GetPrefix(in) == prefix; }
 
 }  // namespace
+
+const RowKind* KindOf(std::string_view key) {
+  Decoder in(key);
+  const Prefix prefix = GetPrefix(&in);
+  const RowKind* const kind = std::ranges::lower_bound(kRowKinds, prefix, {}, &RowKind::prefix);
+  return in.ok() && kind != std::end(kRowKinds) && kind->prefix == prefix ? kind : nullptr;
+}
 
 std::string MetaKey(MetaRow row) {
   std::string key = Start(Prefix::kMeta, 2);
@@ -208,7 +236,10 @@ std::string KeyText(std::string_view key) {
     text.append(":").append(std::to_string(directory)).append("/").append(name);
     return text;
   }
-  text.append(":").append(absl::BytesToHexString(std::string(key.substr(1))));
+  const RowKind* const kind = KindOf(key);
+  const bool by_name = kind != nullptr && IsExtension(kind->prefix);
+  if (by_name) text.append(kind->name);
+  text.append(":").append(absl::BytesToHexString(std::string(key.substr(by_name ? 2 : 1))));
   return text;
 }
 

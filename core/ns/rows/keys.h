@@ -8,42 +8,47 @@
 
 #include "core/ns/api/request.h"
 
-// The keys of the namespace's rows: one prefix byte, then big-endian numbers
-// (docs/internals/formats/state.md). All prefixes from 'a' to 'z' belong to the namespace, and
-// those from 'A' to 'Z' to its indexes (index_rows.h). Other users of the same column family have
-// prefixes outside these ranges.
+// The keys of the namespace's rows: a prefix, then big-endian numbers
+// (docs/internals/formats/state.md). A prefix is a letter from 'a' to 'z', or kExtensionByte and a
+// second byte. The letters from 'A' to 'Z' belong to the namespace's indexes (index_rows.h). Other
+// users of the same column family have other prefixes.
 namespace jfs::ns {
 
-enum class Prefix : char {
-  kBlock = 'b',          // file id, index            -> a block beyond those in the file's entry
-  kDirectory = 'd',      // directory id              -> its attributes, and counts of its entries
-  kEntry = 'e',          // directory id, name        -> a file's inode, or a directory's id
-  kFilePlace = 'f',      // file id                   -> where its entry is
-  kPendingDelete = 'g',  // inode id                  -> a deleted inode that still has rows
-  kHold = 'h',           // id of the hold            -> which dead objects it keeps, and how long
-  kDeadObject = 'k',     // position, block, stamp    -> an object that no block needs any more
-  kFault = 'l',          // block, stamp              -> what is wrong with the block
-  kMeta = 'm',           // one of MetaRow            -> allocators, times, limits, ...
-  kNamespace = 'n',      // namespace id              -> name, root
-  kOpenFile = 'o',       // file id                   -> where its entry is, who writes it
-  kRetry = 'r',          // log index, ordinal        -> a remembered call and its reply
-  kToken = 't',          // position of its issue     -> a delegation token
-  kOutbox = 'u',         // last sequence in it       -> how a log entry changed the mirrored rows
-  kVolume = 'v',         // number                    -> where objects are stored
-  kXAttr = 'x',          // inode id, space, name     -> the value of an extended attribute
-  kEvents = 'w',         // last position in it       -> events for inotify
-  kZone = 'z',           // directory id              -> the re-encryption of an encryption zone
-  kMigration = 'y',      // 0, or a file id           -> the migration, or a file of its backlog
+inline constexpr char kExtensionByte = '~';
+constexpr uint16_t ExtensionPrefix(uint8_t second) { return kExtensionByte << 8 | second; }
 
-  // Snapshots (snapshot_rows.h).
-  kKeptNames = 'a',      // viewers                   -> how many deleted inodes they contain
-  kCapture = 'c',        // block, snapshot           -> a Capture that is not stored yet
-  kKeptIndex = 'i',      // range, key of a kept row  -> nothing
-  kKeptExtent = 'j',     // block, stamp              -> an extent that only snapshots need
-  kSavedRow = 'p',       // key of a row, snapshot    -> an earlier value of that row
-  kStoredCapture = 'q',  // block, snapshot           -> a Capture that is stored
-  kSnapshot = 's',       // directory id, snapshot    -> a snapshot, or a snapshottable directory
+enum class Prefix : uint16_t {
+#define JFS_NS_ROW_KIND(enumerator, bytes, name, copied_to, keyed_by) enumerator = bytes,
+#include "core/ns/rows/row_kinds.inc"
+#undef JFS_NS_ROW_KIND
 };
+
+struct RowKind {
+  enum class CopiedTo : uint8_t {
+    kMirror,   // it is part of the tree: mirrors have it, and a recovery loads it
+    kJournal,  // only a journal that is the log of the cluster has it (MirrorRecord::whole)
+    kNothing,
+  };
+  // With kInode, the key goes on with an inode's id, and the outbox has all such rows of an inode
+  // that is made during a backfill.
+  enum class KeyedBy : uint8_t { kInode, kOther };
+
+  Prefix prefix;
+  std::string_view name;
+  CopiedTo copied_to;
+  KeyedBy keyed_by;
+};
+
+// In the order of their keys. All are part of the state hash.
+inline constexpr RowKind kRowKinds[] = {
+#define JFS_NS_ROW_KIND(enumerator, bytes, name, copied_to, keyed_by) \
+  {Prefix::enumerator, name, RowKind::CopiedTo::copied_to, RowKind::KeyedBy::keyed_by},
+#include "core/ns/rows/row_kinds.inc"
+#undef JFS_NS_ROW_KIND
+};
+
+// Returns null if the key is not the namespace's, or has an extension prefix of a later release.
+const RowKind* KindOf(std::string_view key);
 
 enum class MetaRow : uint8_t {
   kSchema = 0,     // schema version and feature level
@@ -96,8 +101,8 @@ bool ParseDeadObjectKey(std::string_view key, DeadObjectId* id);
 bool ParseHoldKey(std::string_view key, uint64_t* id);
 bool ParseFaultKey(std::string_view key, BlockId* block, uint64_t* stamp);
 
-// Returns the key for messages: the prefix letter and the rest in hex. Names of entries are shown
-// as they are.
+// Returns the key for messages: the prefix letter, or the name of a kind with an extension prefix,
+// and the rest in hex. Names of entries are shown as they are.
 std::string KeyText(std::string_view key);
 
 }  // namespace jfs::ns
