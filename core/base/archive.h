@@ -76,6 +76,8 @@ class OutArchive {
       out_->Bool(v);
     } else if constexpr (std::unsigned_integral<T> || std::same_as<T, int64_t>) {
       out_->Varint(static_cast<uint64_t>(v));
+    } else if constexpr (requires { v.valueless_by_exception(); }) {
+      Variant(v);  // or a class derived from one
     } else {
       T::Fields(*this, v);
     }
@@ -104,7 +106,7 @@ class OutArchive {
     List(v, [this](const auto& element) { (*this)(element.first, element.second); });
   }
   template <typename... Types>
-  void Field(const std::variant<Types...>& v) {
+  void Variant(const std::variant<Types...>& v) {
     out_->Varint(v.index());
     std::visit([this](const auto& one) { this->Field(one); }, v);
   }
@@ -154,6 +156,8 @@ class InArchive {
       v = static_cast<T>(in_->Varint());
     } else if constexpr (std::unsigned_integral<T>) {
       Choice(v, static_cast<T>(~T{0}));
+    } else if constexpr (requires { v.valueless_by_exception(); }) {
+      Variant(v);  // or a class derived from one
     } else {
       T::Fields(*this, v);
     }
@@ -186,7 +190,7 @@ class InArchive {
     }
   }
   template <typename... Types>
-  void Field(std::variant<Types...>& v) {
+  void Variant(std::variant<Types...>& v) {
     Require(EmplaceAlternative(in_->Varint(), &v));
     std::visit([this](auto& one) { this->Field(one); }, v);
   }

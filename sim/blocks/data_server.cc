@@ -108,6 +108,7 @@ class DataServer::Connection final : public blocks::Upstream {
   absl::StatusOr<blocks::Verdict> AwaitVerdict(Duration timeout) override {
     return pipe_->Receive<blocks::Verdict>(timeout);
   }
+  bool AwaitClose(Duration timeout) override { return pipe_->AwaitClose(timeout); }
 
   void Interrupt() override {
     pipe_->Interrupter()();
@@ -143,6 +144,7 @@ DataServer::DataServer(Site* site, uint64_t number)
         site->world, site->probes, DecisionKey::Of(5300, number, i), on_fault,
         [this] { MayPause(Callee::kDisk); }, Concat("/staging", i));
     disks_.back().ShareDescriptorsWith(disks_.front());
+    if ((number + i) % 2 == 0) disks_.back().AddForeignLostAndFound();
   }
 }
 

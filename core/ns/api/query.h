@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/ns/api/call_info.h"
+#include "core/ns/api/large_variant.h"
 #include "core/ns/api/snapshot.h"
 #include "core/ns/api/token.h"
 #include "core/ns/api/xattr.h"
@@ -268,13 +269,14 @@ struct GetMigration {
   static constexpr auto kInfo = QueryInfo(Scope::kNamespace, AnsweredBy::kLeader, Audit::kNone);
 };
 
-using Query =
+using QueryVariant =
     std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
                  GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
                  FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
                  ListEvents, ListCaptures, FindCapture, FindExtent, GetZone, ListZones,
                  ListOldEdeks, GetMigration>;
+using Query = LargeVariant<QueryVariant>;
 
 const QueryInfo& InfoOf(const Query& query);
 

@@ -10,6 +10,7 @@
 
 #include "core/base/time.h"
 #include "core/ns/api/file_event.h"
+#include "core/ns/api/large_variant.h"
 #include "core/ns/api/request.h"
 
 namespace jfs::ns {
@@ -248,14 +249,15 @@ struct VolumeInfo {
   }
   friend bool operator==(const VolumeInfo&, const VolumeInfo&) = default;
 };
-// What a cluster tells its successors, through the block store.
+// What a cluster records in the block store for a later owner (core/blocks/ownership.h).
 struct ClusterMarker {
   FencingToken mirror;  // whoever fences it off there inherits the store
   // For how much longer backups and retained moments need the objects that exist now.
   uint64_t hold_seconds = 0, retention_seconds = 0;
   friend bool operator==(const ClusterMarker&, const ClusterMarker&) = default;
 };
-// How far a state may be believed. It accompanies every answer to a data server.
+// Whether the responding cluster is live, and so may have data deleted (core/blocks/authority.h).
+// It is part of every response to a data server.
 struct ClusterMode {
   enum class Kind : uint8_t {
     kLive = 0,
@@ -295,7 +297,7 @@ struct VolumeList {
   std::vector<Name> names;
   // The rest is encoded only for data servers.
   ClusterMarker cluster_marker = {};
-  uint64_t marker_version = 0;      // rises when the charter changes, and also otherwise
+  uint64_t marker_version = 0;      // rises at least whenever the cluster marker changes
   FencingToken fenced = {};         // as in AuthorityRecord
   uint64_t epoch = 0;               // likewise
   std::vector<StampGap> gaps = {};  // likewise
@@ -524,12 +526,13 @@ struct EncodedMigration {
 
 // The index of an alternative is its number in retry rows, so add new ones at the end. An answer
 // needs no encoding if it is neither remembered nor sent to another server.
-using Value =
+using ValueVariant =
     std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
                  TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
                  SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks, EncodedMigration>;
+using Value = LargeVariant<ValueVariant>;
 
 struct Reply {
   Code code = Code::kOk;

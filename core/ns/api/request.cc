@@ -23,7 +23,7 @@ constexpr bool HasUniqueNumbers(const auto& infos) {
   }
   return true;
 }
-static_assert(HasUniqueNumbers(kInfos<Operation>), "each command needs a number of its own");
+static_assert(HasUniqueNumbers(kInfos<OperationVariant>), "each command needs a number of its own");
 
 std::string NameToken(const TokenIdentifier& token) {
   return jfs::Concat("HDFS_DELEGATION_TOKEN token ", static_cast<int32_t>(token.id), " for ",
@@ -38,10 +38,10 @@ std::string PathInSnapshot(const std::string& path, const std::string& name) {
 }  // namespace
 
 const CommandInfo& InfoOf(const Operation& operation) {
-  return kInfos<Operation>[operation.index()];
+  return kInfos<OperationVariant>[operation.index()];
 }
 
-const QueryInfo& InfoOf(const Query& query) { return kInfos<Query>[query.index()]; }
+const QueryInfo& InfoOf(const Query& query) { return kInfos<QueryVariant>[query.index()]; }
 
 bool IsAllowed(const Operation& operation, Allowed flag) {
   const auto flags = []<typename Op>(const Op& op) {

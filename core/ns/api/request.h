@@ -15,6 +15,7 @@
 #include "core/ns/api/acl_entry.h"
 #include "core/ns/api/call_info.h"
 #include "core/ns/api/encryption.h"
+#include "core/ns/api/large_variant.h"
 #include "core/ns/api/object.h"
 #include "core/ns/api/query.h"
 #include "core/ns/api/storage_policy.h"
@@ -731,7 +732,7 @@ inline constexpr uint64_t kExactRules = 1;
 // reach, and the leader releases large leases and checks large subtrees in slices.
 inline constexpr uint64_t kIsolationRules = 2;
 // A recovery begins a branch, holds last by log time, and the leader replicates the settings and
-// the title to the mirror (docs/internals/decisions/0029-authority.md).
+// the mirror's fencing token (docs/internals/decisions/0029-authority.md).
 inline constexpr uint64_t kAuthorityRules = 3;
 // Data servers store what an append adds as an extent, report the checksums of a block, and sync
 // replicas through a journal (docs/internals/decisions/0031-extents.md).
@@ -922,10 +923,10 @@ struct FinishRecovery {
   static void Fields(auto& a, auto& self) { a(self.ok, self.reason); }
 };
 
-// Says that a cluster has held the fence of a mirror. Of two titles for one place, the one with the
-// higher revision has fenced the other off.
+// Proves that a cluster has held the fence of a mirror. Of two tokens for the same `place`, the one
+// with the higher revision has fenced out the other.
 struct FencingToken {
-  uint64_t place = 0;     // differs between a mirror and its copy; 0: no title
+  uint64_t place = 0;     // differs between a mirror and its copy; 0: no token
   uint64_t revision = 0;  // of the fence
 
   static void Fields(auto& a, auto& self) { a(self.place, self.revision); }
@@ -1267,7 +1268,7 @@ struct Migrate {
 };
 
 // In any order: the log has the numbers from `kInfo`.
-using Operation = std::variant<
+using OperationVariant = std::variant<
     Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
     ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
     UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
@@ -1279,6 +1280,7 @@ using Operation = std::variant<
     SetStoragePolicy, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
     StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
+using Operation = LargeVariant<OperationVariant>;
 
 const CommandInfo& InfoOf(const Operation& operation);
 // Returns whether the command has this flag, in its `kInfo` or by its fields.
