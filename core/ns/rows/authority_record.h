@@ -26,15 +26,16 @@ struct AuthorityRecord {
   FencingToken fenced = {};         // for the mirror that it was recovered from
   FencingToken kept = {};           // for the mirror that it writes now
   std::vector<StampGap> gaps = {};  // of the last few leaders, oldest first; to detect rollbacks
+
+  static void Fields(auto& a, auto& self) {
+    a(self.changes, self.superseded, self.mirror_lost, self.epoch, self.fenced, self.kept,
+      self.gaps);
+  }
   friend bool operator==(const AuthorityRecord&, const AuthorityRecord&) = default;
 };
 
 std::string EncodeRecord(const AuthorityRecord& record);
 bool DecodeRecord(std::string_view bytes, AuthorityRecord* record);
-
-// Returns whether a superseded cluster accepts this command. It accepts only what an operator needs
-// to read its files or to reinstate it.
-bool IsAllowedWhenSuperseded(const Operation& operation);
 
 }  // namespace jfs::ns
 
