@@ -1,6 +1,7 @@
 """A real HDFS of any release, with or without HA and Kerberos, and `nameraft migrate` from it."""
 
 import contextlib
+import functools
 import json
 import os
 import shutil
@@ -9,12 +10,19 @@ import socket
 import processes
 import pytest
 from engines import LOG4J, hadoop, maven, write_site
-from harness import HADOOP, JVM, PORTS, class_path, run, wait_for
+from harness import HADOOP, JVM, PORTS, ROOT, class_path, run, wait_for
 from object_stores import installed
 from stock_session import HERE, open_session, same
 
 NAMENODE = "org.apache.hadoop.hdfs.server.namenode.NameNode"
 PRINCIPAL = "nn/localhost@JFS.TEST"
+
+
+@functools.cache
+def migration_tool():
+    """Returns the directory of the Java tool, which is built if necessary."""
+    class_path()  # Installs Java.
+    return os.environ.get("JFS_MIGRATE_TOOL") or run(ROOT / "tools/migration_tool.py").must().strip()
 
 
 class Hdfs:
@@ -123,7 +131,7 @@ class Migration:
         """Each machine has its own work directory."""
         flags = [] if step == "status" else ["--work-dir", self.work / machine, *self.flags]
         return list(map(str, ["env", f"HADOOP_CONF_DIR={self.hdfs.conf}", f"NAMERAFT_CONF={self.cluster.conf}",
-                              self.work / "nameraft", "migrate", step, *arguments, *flags]))
+                              f"JFS_MIGRATE_TOOL={migration_tool()}", self.work / "nameraft", "migrate", step, *arguments, *flags]))
 
     def __call__(self, *arguments):
         return run(*self.command(*arguments))

@@ -27,14 +27,14 @@ CHECK_PACKAGES=(
 BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client gnuplot-nox)
 # Clients of other makes that tests and the quickstart talk to us with.
 CLIENT_PACKAGES=(hdfs-cli)
-# What Hadoop's own command line needs: a JDK, and Maven, which fetches Hadoop's jars.
+# What Hadoop's own command line and the build of the migration tool need: a JDK, and Maven, which fetches Hadoop's jars.
 SHELL_PACKAGES=(default-jdk-headless maven)
 # What tests/hadoop needs besides, to build clients that Debian does not have.
 HADOOP_PACKAGES=(golang-go python3-venv)
 # What tests/ots needs to install and run the official Tablestore SDKs.
 SDK_PACKAGES=(nodejs npm default-jdk-headless maven golang-go python3-venv)
 # What tools/package.sh needs, and what tests/packages needs to make machines.
-PACKAGING_PACKAGES=(debhelper dpkg-dev lintian mmdebstrap systemd-container iproute2 dnsmasq-base buildah)
+PACKAGING_PACKAGES=("${SHELL_PACKAGES[@]}" debhelper dpkg-dev lintian mmdebstrap systemd-container iproute2 dnsmasq-base buildah)
 # Tools that many machines have from elsewhere. Where the command is there, its package is not installed: it could
 # even replace what is there.
 declare -A COMMAND_OF=([nodejs]=node [npm]=npm [default-jdk-headless]=javac [maven]=mvn [golang-go]=go)
@@ -49,7 +49,7 @@ Installs the Debian 12 packages that this project needs and that are missing.
   --tests      also what tools/test.sh needs: ${TEST_PACKAGES[*]}
   --checks     also what tools/test.sh --all needs: ${CHECK_PACKAGES[*]}
   --clients    also clients of other makes: ${CLIENT_PACKAGES[*]}
-  --shell      also what Hadoop's own command line needs: ${SHELL_PACKAGES[*]}
+  --shell      also what Hadoop's command line and the build of the migration tool need: ${SHELL_PACKAGES[*]}
   --hadoop     also what tests/hadoop needs: --clients, --shell and ${HADOOP_PACKAGES[*]}
   --bench      also what the benchmarks compare and draw with: ${BENCH_PACKAGES[*]}
   --sdks       also what tests/ots needs: ${SDK_PACKAGES[*]}

@@ -123,7 +123,7 @@ std::vector<Subcommand> MigrationCommands() {
        "Reports what a migration would bring, and the space that it needs.\n"
        "Changes nothing. Exits with 2 if something needs attention. Like the other steps, it "
        "needs\n"
-       "a JDK 17, Maven, and a NameNode's configuration in HADOOP_CONF_DIR.",
+       "Java 17 or later, and a NameNode's configuration in HADOOP_CONF_DIR.",
        DeclareMigrateCheck, Subcommand::Flags::kNone},
       {"migrate start", "", "hdfs://prod --bandwidth 500M",
        "Copies a running HDFS into this empty cluster, and follows it.\n"

@@ -1,46 +1,53 @@
 #include "cli/migrate/java_tool.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 
-#include "absl/strings/escaping.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/str_join.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/digest/digest.h"
 #include "net/security/sasl.h"
 #include "os/posix.h"
 
 namespace jfs::cli {
 namespace {
 
-absl::StatusOr<std::string> FindToolCache() {
-  if (const char* const cache = std::getenv("XDG_CACHE_HOME"); cache != nullptr && *cache != '\0')
-    return Concat(cache, "/nameraft");
-  if (const char* const home = std::getenv("HOME")) return Concat(home, "/.cache/nameraft");
-  return absl::FailedPreconditionError("set HOME or XDG_CACHE_HOME, where the tool is installed");
+constexpr char kToolJar[] = "nameraft-migrate.jar";
+
+std::string ToolVariable(const char* name, const std::string& if_empty = "") {
+  const char* const value = std::getenv(name);
+  return value == nullptr || *value == '\0' ? if_empty : value;
 }
 
-// Returns the directory, which is named after its contents, and complete if it exists.
-absl::StatusOr<std::string> UnpackTool(const std::string& cache) {
-  std::string all;
-  for (const ToolFile& file : ListToolFiles()) all.append(file.name).append(file.text);
-  std::string directory = Concat(cache, "/tool-", absl::BytesToHexString(Sha256(all).substr(0, 6)));
-  std::error_code error;
-  if (std::filesystem::exists(directory, error)) return directory;
-  const std::string unfinished = Concat(directory, ".", getpid());
-  std::filesystem::create_directories(unfinished, error);
-  if (error) return os::ErrnoStatus(error.value(), "create", unfinished);
-  for (const ToolFile& file : ListToolFiles())
-    JFS_RETURN_IF_ERROR(os::ReplaceFile(unfinished, std::string(file.name), file.text));
-  // Another command may have been faster.
-  std::filesystem::rename(unfinished, directory, error);
-  std::filesystem::remove_all(unfinished, error);
-  return directory;
+absl::StatusOr<std::string> FindToolDirectory() {
+  std::error_code ignored;
+  const std::filesystem::path prefix =
+      std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
+  std::string directory = ToolVariable("JFS_MIGRATE_TOOL", prefix / "share/nameraft/migrate");
+  if (access(os::JoinPath(directory, kToolJar).c_str(), R_OK) == 0) return directory;
+  return absl::NotFoundError(
+      Concat("the migration tool is not in ", directory,
+             ": install nameraft-migrate, or use the archive. In a source checkout, run: export "
+             "JFS_MIGRATE_TOOL=$(tools/migration_tool.py)"));
+}
+
+std::string FindJava() {
+  const std::string home = ToolVariable("JAVA_HOME");
+  const std::string java = home + "/bin/java";
+  return !home.empty() && access(java.c_str(), X_OK) == 0 ? java : "java";
+}
+
+absl::StatusOr<std::string> DefaultWorkDirectory() {
+  const std::string home = ToolVariable("HOME");
+  const std::string cache = ToolVariable("XDG_CACHE_HOME", home.empty() ? "" : home + "/.cache");
+  if (cache.empty()) return absl::FailedPreconditionError("set HOME or XDG_CACHE_HOME");
+  return cache + "/nameraft/migration";
 }
 
 absl::Status AddMastersOfTool(const ServiceFlags& flags, std::vector<std::string>* words) {
@@ -67,15 +74,29 @@ absl::Status AddMastersOfTool(const ServiceFlags& flags, std::vector<std::string
 
 absl::Status ExecJavaTool(const ServiceFlags* flags, const std::string& command,
                           const std::vector<std::string>& settings) {
-  JFS_ASSIGN_OR_RETURN(const std::string cache, FindToolCache());
-  JFS_ASSIGN_OR_RETURN(const std::string tool, UnpackTool(cache));
-  std::vector<std::string> words = {"bash", tool + "/run.sh", command,
-                                    Concat("nameraft.work-dir=", cache, "/migration")};
+  JFS_ASSIGN_OR_RETURN(const std::string tool, FindToolDirectory());
+  JFS_ASSIGN_OR_RETURN(const std::string work, DefaultWorkDirectory());
+  std::vector<std::string> words = {FindJava(),
+                                    "-XX:+UseSerialGC",
+                                    "-Xms128m",
+                                    "-Xmn64m",
+                                    "-XX:+ExitOnOutOfMemoryError",
+                                    "-cp",
+                                    Concat(tool, "/", kToolJar, ":", tool, "/lib/*:",
+                                           ToolVariable("HADOOP_CONF_DIR", "/etc/hadoop/conf")),
+                                    "nameraft.migrate.Launcher",
+                                    command,
+                                    "nameraft.work-dir=" + work};
   if (flags != nullptr) JFS_RETURN_IF_ERROR(AddMastersOfTool(*flags, &words));
   words.insert(words.end(), settings.begin(), settings.end());
   std::vector<char*> argv(words.size() + 1);
   for (size_t i = 0; i < words.size(); ++i) argv[i] = words[i].data();
+  umask(077);  // An fsimage has all names, and the keys of delegation tokens.
   execvp(argv[0], argv.data());
+  if (errno == ENOENT) {
+    return absl::NotFoundError(
+        "needs Java 17 or later: install default-jre-headless, or set JAVA_HOME");
+  }
   return os::ErrnoStatus(errno, "run", words[0]);
 }
 

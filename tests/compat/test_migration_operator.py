@@ -42,7 +42,7 @@ def suspended(command, statement):
             def expect(text):
                 output = itertools.accumulate(iter(lambda: debugger.stdout.read(1), b""))
                 seen = next(seen for seen in output if seen.endswith((text, b"Unable to set")))
-                assert seen.endswith(text), "the programs are not built from this source"
+                assert seen.endswith(text), "the tool is not built from this source"
 
             def resume():
                 debugger.kill()

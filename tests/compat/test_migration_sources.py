@@ -8,10 +8,12 @@ The older releases run on Java 8, which micromamba installs.
 import shutil
 import tarfile
 import zipfile
+from pathlib import Path
 
 import pytest
 from harness import CACHE, run
 from migration import NAMENODE, new_hdfs, new_migration  # noqa: F401
+from object_stores import installed
 from stock_session import BLOCK
 
 
@@ -26,6 +28,8 @@ def test_release(check, superuser, cluster, new_hdfs, new_migration, version, ha
     client("quiet", root)
     migrate.checkpoint()
     check.succeeds("check", migrate("check", hdfs.uri))
+    site = {"JAVA_HOME": Path(installed("openjdk=8", "java")).parent.parent}
+    check.prints("with the site's Java", "needs Java 17", run(*migrate.command("check", hdfs.uri), env=site))
     client("busy", root, 20, "/a,/b,/d")
     migrate.start()
     migrate.wait_for_progress()
