@@ -6,8 +6,9 @@ usage() {
   cat <<'TEXT'
 usage: tools/package.sh [--bin DIR] [--out DIR] [--version VERSION] [--lint | --archive]
 
-Builds the packages nameraft-master, nameraft-data and nameraft-cli for Debian 12. It needs no root
-rights, but the tools of `tools/setup.sh --packages`. docs/start/install.md says how to use the packages.
+Builds the packages nameraft-master, nameraft-data, nameraft-cli and nameraft-migrate for Debian 12.
+It needs no root rights, but the tools of `tools/setup.sh --packages`. The first run downloads Hadoop's
+jars. docs/start/install.md says how to use the packages.
 
   --archive          build a relocatable tar archive instead, which brings its libraries along and
                      runs on other distributions. The programs are tested and built with tools/conda.sh
@@ -49,6 +50,7 @@ for tool in "${tools[@]}"; do
   command -v "$tool" > /dev/null || die "there is no $tool: run tools/setup.sh --packages"
 done
 
+migration_tool=$("$root/tools/migration_tool.py")
 if [[ -n $bin ]]; then
   programs=("$bin"/{namespaced,storaged,jindo})
 else
@@ -70,6 +72,9 @@ done
 mv "$tree/bin/namespaced" "$tree/bin/nameraft-master"
 mv "$tree/bin/storaged" "$tree/bin/nameraft-data"
 cp -r "$root/CHANGELOG.md" "$root/docs" "$root/examples" "$tree/"
+mkdir -p "$tree/share/nameraft"
+cp -r --dereference "$migration_tool" "$tree/share/nameraft/migrate"
+chmod -R a+rX "$tree/share"
 
 # The time of the commit, and not the clock, makes equal sources give equal packages.
 seconds=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2> /dev/null || date +%s)}
@@ -84,6 +89,7 @@ if $archive; then
   name=nameraft-$version-linux-$(uname -m)
   mkdir -p "$work/$name"/{bin,lib}
   cp -r "$root"/{LICENSE,NOTICE,CHANGELOG.md,SECURITY.md,docs,examples} "$tree/archive/README.md" "$work/$name/"
+  mv "$tree/share" "$work/$name/"
   install "$tree/archive/cluster.sh" "$work/$name/bin/nameraft-cluster"
   ln -s jindo "$work/$name/bin/nameraft"
   ln -s nameraft-master "$work/$name/bin/namespaced"

@@ -77,6 +77,7 @@ chmod a+r /tmp/nameraft.tar.gz; grep PRETTY_NAME /etc/os-release; getconf GNU_LI
         jindo = "./jindo fs --conf nameraft-cluster/conf/client.cfg"
         self.do(f"{jindo} -cat /README.md | cmp - 'Name Raft/README.md'")
         expect(self.do(f"{jindo} -mkdir /ÄRGER; {jindo} -find / -iname ärger"), "/ÄRGER")
+        expect(self.do("'Name Raft/bin/nameraft' migrate check hdfs://old", 1), "needs Java 17")
 
     def check_libraries(self):
         """All libraries but glibc come from the archive, and none looks into the builder's home"""
