@@ -3,13 +3,18 @@
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
+import contextlib
 import os
+import re
 import shutil
 import signal
+import socket
+import threading
+import time
 from subprocess import PIPE
 
 from harness import run, spawn, wait_for
-from migration import PRINCIPAL, new_hdfs, new_migration  # noqa: F401
+from migration import PRINCIPAL, migration_tool, new_hdfs, new_migration  # noqa: F401
 from stock_session import BLOCK, HERE, same
 from test_zones import contents, kms, make_zone  # noqa: F401
 
@@ -151,3 +156,83 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
         check.prints("verify", text, result)
     check.prints("abort", "the cutover is done", migrate("abort", "--force"))
     check.prints("start", "needs an empty cluster", migrate("start"))
+
+
+def test_installation(check, work, programs):
+    for folder in "bin", "share/nameraft":
+        (work / folder).mkdir(parents=True)
+    shutil.copy(programs / "jindo", work / "bin/nameraft")
+    command = [work / "bin/nameraft", "migrate", "check", "no-image", "--work-dir", work / "tool"]
+    bare = {"PATH": work / "bin", "JAVA_HOME": "", "JFS_MIGRATE_TOOL": ""}
+    check.prints("without the tool", "install nameraft-migrate", run(*command, env=bare))
+    (work / "share/nameraft/migrate").symlink_to(migration_tool())
+    check.prints("without Java", "needs Java 17", run(*command, env=bare))
+    (work / "bin/java").symlink_to(shutil.which("java"))
+    check.prints("with only Java on the PATH", "no-image is neither a file nor a URI", run(*command, env=bare))
+
+
+@contextlib.contextmanager
+def slow_method(master, method, seconds):
+    """Yields the address of a proxy that delays the requests of one RPC method, and a list of those requests."""
+    delayed = []
+
+    def relay_responses(server, client):
+        with contextlib.suppress(OSError):
+            while data := server.recv(65536):
+                client.sendall(data)
+
+    def relay_requests(client):
+        with contextlib.suppress(OSError), client, socket.create_connection(master.split(":")) as server:
+            threading.Thread(target=relay_responses, args=(server, client), daemon=True).start()
+            server.sendall(client.recv(7, socket.MSG_WAITALL))  # The connection header.
+            while length := client.recv(4, socket.MSG_WAITALL):
+                request = length + client.recv(int.from_bytes(length, "big"), socket.MSG_WAITALL)
+                if method in request:
+                    delayed.append(request)
+                    threading.Timer(seconds, server.sendall, [request]).start()
+                else:
+                    server.sendall(request)
+
+    def accept(listener):
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=relay_requests, args=(listener.accept()[0],), daemon=True).start()
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=accept, args=(listener,), daemon=True).start()
+        yield f"127.0.0.1:{listener.getsockname()[1]}", delayed
+        listener.shutdown(socket.SHUT_RDWR)
+
+
+def test_slow_and_frozen_leader(check, superuser, cluster, new_hdfs, new_migration):
+    migrate = new_migration(new_hdfs().start(), cluster.start(data_servers=1))
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    masters = cluster.masters.split(",")
+    shown = wait_for("a leader", lambda: re.search(r"^LEADER (\S+)", cluster.jfs("-metaStatus").out, re.M))[1]
+    index = list(map(cluster.files.shown_address, cluster.files.numbers())).index(shown)
+    leader = masters[index]
+    with slow_method(leader, b"getContentSummary", 7) as (proxy, delayed):
+        check.succeeds("verify with a slow call", run(*migrate.command("verify", "--masters", proxy), timeout=60))
+    check.that("the slow call is not repeated", len(delayed) == 1, delayed)
+
+    def copy(name, readable_at):
+        migrate.client.write(f"{migrate.hdfs.uri}/{name}", 10)
+        wait_for(f"the copy of {name}", lambda: len(cluster.fs("--masters", readable_at, "-cat", f"/{name}").stdout) == 10, pause=0.5)
+
+    @contextlib.contextmanager
+    def within(seconds, what):
+        began = time.monotonic()
+        yield
+        took = time.monotonic() - began
+        check.that(f"{what} after {took:.1f} s", took < seconds)
+
+    copy("before", leader)
+    others = ",".join(one for one in masters if one != leader)
+    os.kill(cluster.files.masters()[index].pid, signal.SIGSTOP)
+    # Hadoop's own timeout is two minutes.
+    with within(60, "the follower copies again"):
+        copy("after", others)
+    frozen_first = ["--masters", f"{leader},{others}", "-D", "dfs.client.failover.random.order=false"]
+    with within(60, "a new command has cut over"):
+        check.succeeds("cutover", migrate("cutover", "--force", *frozen_first))

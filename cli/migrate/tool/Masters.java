@@ -83,6 +83,9 @@ final class Masters {
 
   private static final String SERVICE = "nameraft-target";
 
+  /** A master that sends nothing for so long is frozen or cut off, and has a successor by then. */
+  private static final int SILENCE_MILLIS = 5000;
+
   volatile DFSClient client;
   private final Configuration site;
   private volatile List<Link> links;
@@ -94,6 +97,25 @@ final class Masters {
     this.site = site;
     timeoutMillis = 1000 * site.getLong("nameraft.timeout", 60);
     connect(site.getTrimmedStrings("nameraft.masters"));
+    Thread keepalive = new Thread(this::keepAlive, "keepalive");
+    keepalive.setDaemon(true);
+    keepalive.start();
+  }
+
+  /**
+   * Hadoop's RPC timeout measures the silence of a connection, not the age of a call. These cheap
+   * calls therefore let a slow one, such as the content summary of a large tree, take its time.
+   */
+  private void keepAlive() {
+    for (; ; Main.sleep(SILENCE_MILLIS / 5)) {
+      try {
+        // Hadoop would log in again only in a retry of the SASL handshake.
+        UserGroupInformation.getLoginUser().checkTGTAndReloginFromKeytab();
+        client.getNamenode().getServerDefaults();
+      } catch (IOException e) {
+        Main.sleep(SILENCE_MILLIS); // the calls that matter report the error
+      }
+    }
   }
 
   /**
@@ -124,7 +146,8 @@ final class Masters {
   }
 
   private void connect(String[] addresses) throws IOException {
-    Configuration conf = new Configuration(site);
+    Configuration conf = Source.withoutRetries(site);
+    conf.setInt("ipc.client.rpc-timeout.ms", SILENCE_MILLIS);
     conf.set("dfs.nameservices", SERVICE);
     conf.setStrings("dfs.ha.namenodes." + SERVICE, addresses);
     for (String address : addresses)
@@ -133,6 +156,8 @@ final class Masters {
         "dfs.client.failover.proxy.provider." + SERVICE,
         ConfiguredFailoverProxyProvider.class.getName());
     conf.setInt("dfs.client.failover.sleep.base.millis", 20);
+    for (String key : List.of("", ".on.timeouts"))
+      conf.setInt("dfs.client.failover.connection.retries" + key, 0);
     conf.setInt("dfs.client.retry.window.base", 300);
     conf.set("dfs.checksum.type", "CRC32C");
     conf.setInt("dfs.bytes-per-checksum", 512);
@@ -154,9 +179,9 @@ final class Masters {
         1,
         NetUtils.createSocketAddr(address),
         UserGroupInformation.getCurrentUser(),
-        Source.withoutRetries(conf),
+        conf,
         NetUtils.getDefaultSocketFactory(conf),
-        15_000);
+        RPC.getRpcTimeout(conf));
   }
 
   String addresses() {
