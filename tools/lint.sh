@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Format and static checks of the C++ sources. `tools/lint.sh --help` lists the options.
+# Format and static checks of the sources. `tools/lint.sh --help` lists the options.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -7,12 +7,13 @@ usage() {
   cat <<'TEXT'
 usage: tools/lint.sh [--fix] [--format-only] [--tests] [--changed [BASE]] [FILE...]
 
-Checks C++ files with clang-format (style: .clang-format) and clang-tidy (checks: .clang-tidy). Without files: all
-of them, also those not yet committed, but clang-tidy leaves tests (*_test.cc) out. Then shellcheck looks at all
-scripts.
+Checks C++ files with clang-format (style: .clang-format) and clang-tidy (checks: .clang-tidy), Python with flake8
+(.flake8), and Java with Checkstyle (tools/checkstyle.xml). The migration tool must also compile without warnings.
+Without files: all of them, also those not yet committed, but clang-tidy leaves tests (*_test.cc) out. ShellCheck
+always looks at all scripts.
 
   --fix            let clang-format rewrite the files instead of complaining
-  --format-only    leave clang-tidy and shellcheck out (clang-tidy takes a few seconds a file)
+  --format-only    only clang-format (clang-tidy takes a few seconds a file)
   --tests          clang-tidy over tests too
   --changed [BASE] only files that differ from BASE (default: HEAD), tests too
 
@@ -40,21 +41,24 @@ done
 
 if ((${#files[@]} == 0)); then
   if [[ -n $base ]]; then
-    mapfile -t files < <({
-      git diff --name-only --diff-filter=d "$base" -- '*.cc' '*.h'
-      git ls-files --others --exclude-standard -- '*.cc' '*.h'
-    } | sort -u)
+    mapfile -t files < <({ git diff --name-only --diff-filter=d "$base"; git ls-files --others --exclude-standard; } | sort -u)
   else
-    mapfile -t files < <(git ls-files --cached --others --exclude-standard -- '*.cc' '*.h')
+    mapfile -t files < <(git ls-files --cached --others --exclude-standard)
   fi
 fi
-# A file may be deleted in the work tree and still be known to git.
-existing=()
+cpp=() java=() python=()
 for file in "${files[@]}"; do
-  if [[ -e $file ]]; then existing+=("$file"); fi
+  # A file may be deleted in the work tree and still be known to git.
+  if [[ ! -f $file ]]; then continue; fi
+  case $file in
+    *.cc | *.h) cpp+=("$file") ;;
+    *.java) java+=("$file") ;;
+    *.py) python+=("$file") ;;
+    *) if [[ -x $file && $(head -n 1 "$file") == '#!'*python* ]]; then python+=("$file"); fi ;;
+  esac
 done
-files=("${existing[@]}")
-for program in clang-format-14 clang-14 clang-tidy-14 shellcheck; do
+files=("${cpp[@]}")
+for program in clang-format-14 clang-14 clang-tidy-14 shellcheck flake8 checkstyle; do
   if [[ $program != clang-format-14 ]] && ! $tidy; then continue; fi
   command -v "$program" > /dev/null || { echo "lint: there is no $program: run tools/setup.sh --checks" >&2; exit 2; }
 done
@@ -154,7 +158,23 @@ check_all() {
   return "$failed"
 }
 
+check_python() {
+  local report
+  report=$(flake8 --exit-zero "$@") || return 1
+  # A test's parameter has the name of the fixture that its file imports. Two tests of one name are a mistake.
+  ! grep -vP "^$|(^|/)test_\w+\.py:.* F811 redefinition of unused '(?!test_)" <<< "$report"
+}
+
+check_java() {
+  local report
+  report=$(checkstyle -c tools/checkstyle.xml "$@" 2>&1) || { echo "$report"; return 1; }
+  # Its build treats the warnings of javac as errors.
+  if [[ $* == *cli/migrate/tool/* ]]; then tools/migration_tool.py > /dev/null; fi
+}
+
 if $tidy; then
+  if ((${#python[@]} > 0)); then check_python "${python[@]}" || status=1; fi
+  if ((${#java[@]} > 0)); then check_java "${java[@]}" || status=1; fi
   mapfile -t scripts < <(git ls-files --cached --others --exclude-standard -- "*.sh" .ci/run)
   key=$({ shellcheck --version; tail -n +1 "${scripts[@]}"; } | sha256sum | cut -d' ' -f1)
   if [[ ! -e $clean/$key ]]; then
@@ -185,6 +205,7 @@ if $tidy; then
 fi
 
 if ((status == 0)); then
+  if $tidy; then files+=("${java[@]}" "${python[@]}"); fi
   echo "lint: ${#files[@]} files, nothing found"
 else
   echo "lint: FAILED, see above" >&2
