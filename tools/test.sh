@@ -121,7 +121,7 @@ declare -A ABOUT=(
   [quickstart]="a real cluster with the stock Hadoop client"
   [scenarios]="real clusters with Hadoop, Kerberos and MinIO: the group ci of tests/checks.txt; needs micromamba"
   [long]="all that CI leaves out: sanitizers, fuzzers, engines, Hadoop's suite, packages and long scenarios"
-  [lint]="clang-format and clang-tidy"
+  [lint]="clang-format, clang-tidy, and the linters for Java, Python and shell"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }
 
