@@ -180,6 +180,10 @@ class InArchive {
   void Field(std::vector<T>& v) {
     List(v, [this](T& element) { this->Field(element); });
   }
+  // Saves a move for each group of each command's caller.
+  void Field(std::vector<std::string>& v) {
+    for (uint64_t left = Count(); left > 0 && in_->ok(); --left) v.emplace_back(in_->Bytes());
+  }
   template <typename Key, typename T, typename Less>
   void Field(std::map<Key, T, Less>& v) {
     for (uint64_t left = Count(); left > 0 && in_->ok(); --left) {

@@ -66,7 +66,8 @@ absl::Status DecodeCommand(Decoder* in, Command* command) {
         absl::StrCat("operation number ", static_cast<int>(number),
                      " is not known to this version; upgrade this master"));
   }
-  const uint8_t newest = VersionsOf(command->operation).newest();
+  const uint8_t newest =
+      version == kFirstOperationVersion ? version : VersionsOf(command->operation).newest();
   if (version < kFirstOperationVersion || version > newest) {
     return absl::UnimplementedError(absl::StrCat(
         "operation number ", static_cast<int>(number), " has version ", static_cast<int>(version),

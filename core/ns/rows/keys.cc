@@ -50,6 +50,8 @@ bool TakePrefix(Decoder* in, Prefix prefix) { return GetPrefix(in) == prefix; }
 }  // namespace
 
 const RowKind* KindOf(std::string_view key) {
+  static_assert(kRowKinds['z' - 'a'].prefix == Prefix{'z'}, "every letter has a kind");
+  if (!key.empty() && key[0] >= 'a' && key[0] <= 'z') return &kRowKinds[key[0] - 'a'];
   Decoder in(key);
   const Prefix prefix = GetPrefix(&in);
   const RowKind* const kind = std::ranges::lower_bound(kRowKinds, prefix, {}, &RowKind::prefix);
