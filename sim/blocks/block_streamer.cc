@@ -236,7 +236,8 @@ bool BlockStreamer::Stream() {
 void BlockStreamer::SendLateHeartbeat() {
   Sleep(dice_->Between(0, 3 * kSecond));
   if (pipes_.front()->Send({.sequence = blocks::kHeartbeatSequence}).ok()) return;
-  if (site_->servers.at(job_.servers.front())->TroubledSince(connected_)) return;
+  const DataServer& first = *site_->servers.at(job_.servers.front());
+  if (first.TroubledSince(connected_) || !first.RunsSince(connected_)) return;
   Violate("pipeline", Concat(job_.servers.front(), " has closed the connection of block ",
                              job_.block.id, " before its writer"));
 }

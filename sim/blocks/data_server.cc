@@ -178,6 +178,7 @@ void DataServer::Main() {
     node_ = std::move(opened).value_or(nullptr);
     if (node_ == nullptr) Sleep(kSecond);
   }
+  started_ = Now();
   id_ = node_->id();
   site_->servers[id_] = this;
   Log(Severity::kInfo, Concat("starts as ", id_));

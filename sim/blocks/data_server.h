@@ -90,6 +90,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   const std::string& id() const { return id_; }
   // Returns whether a fault has struck this server or its connections since then.
   bool TroubledSince(Micros time) const { return troubled_until_ >= time; }
+  // Returns whether one process has run since then, and was not told to stop.
+  bool RunsSince(Micros time) const { return node_ != nullptr && !leaving_ && started_ <= time; }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
   bool FencedSince(Micros time) const { return fenced_until_ >= time; }
   // Returns the heartbeat, if the process runs and no fault is at work.
@@ -128,7 +130,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   StagingDisk cache_disk_;
   std::string id_;
   bool halted_ = false, leaving_ = false;
-  Micros troubled_until_, misdirected_until_, fenced_until_;
+  Micros started_, troubled_until_, misdirected_until_, fenced_until_;
   MasterGroup* misdirected_ = nullptr;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts
   Threads threads_;
