@@ -15,7 +15,7 @@ import checks  # noqa: E402
 TEST_NAME = re.compile(r"test_\w+\.py|\w+_test\.(cc|py|sh|yml)")
 # Programs that tests use, and that check nothing by themselves.
 TOOLS = {"bazel/python_test.sh", "tests/hadoop/clients/session.sh", "tests/hadoop/namenode.sh", "tests/hadoop/setup.sh", "tests/process/run_pytest.sh",
-         "tests/s3/fault_proxy.py", "tests/s3/swift.sh", "tests/web/conversation.py"}
+         "tests/integration/make_sample.py", "tests/s3/fault_proxy.py", "tests/s3/swift.sh", "tests/web/conversation.py"}
 
 
 def is_test(name):
