@@ -16,8 +16,8 @@ local_repository(
     path = "bazel/remote_coverage_tools",
 )
 
-# The release to upgrade from, 0.3.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
+# The release to upgrade from, 0.4.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
 released_core(
     name = "released",
-    commit = "3b5692270b1e2b11fbf27c8c65676e8aaf6c2553",
+    commit = "6d918591c7e6cf8592db77e78901382610413f3a",
 )

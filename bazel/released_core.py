@@ -14,7 +14,9 @@ import subprocess
 import sys
 import tarfile
 
-FOLDERS = ("log", "mirror", "node", "ns", "outbox", "raft")
+FOLDERS = ("blocks", "log", "mirror", "node", "ns", "outbox", "raft")
+# A master needs only these sources of the data server's folder.
+BLOCKS = ("authority.cc", "ownership.cc")
 # Its list differs from version to version.
 PLANTED_BUGS = "core/base/planted_bug.h"
 
@@ -52,8 +54,8 @@ def main(work_tree, commit):
         path = pathlib.Path("released", name)
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(move(text), encoding="utf-8")
-        if path.suffix == ".cc":
-            units.setdefault("_".join(path.parent.parts[2:]), []).append(f'#include "{path}"\n')
+        if path.suffix == ".cc" and ("blocks" not in path.parts or path.name in BLOCKS):
+            units.setdefault(path.parent.name, []).append(f'#include "{path}"\n')
     # One unit for each folder, as in bazel/cc.bzl.
     for folder, includes in units.items():
         pathlib.Path(f"{folder}_unit.cc").write_text("".join(includes), encoding="utf-8")

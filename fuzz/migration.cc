@@ -20,7 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     (void)page.migration.ExpectedPauseSeconds();
   }
   ns::TestWorld world(ns::SetMirror{.on = true});
-  world.Run(ns::SetLimits{.max_blocks_per_file = 40, .rules = ns::kNewestRules});
+  world.Run(ns::SetLimits{.max_blocks_per_file = 40});
   world.Run(ns::EncodeStep(0, ns::BeginMigration{"hdfs://source", "pool", 0}));
   for (Decoder in(input); in.ok() && !in.Done();) {
     const auto step =

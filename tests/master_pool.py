@@ -43,8 +43,8 @@ class MasterPool:
             *lines, "namespace.bind-host=@HOST@", f"namespace.rpc.port={self.port + 1}", f"namespace.http.port={self.port + 4}",
             f"namespace.meta-dir={self.directory / name}", "jfs.namespaces=test", *self.settings]))
 
-    def start(self, name, program="namespaced", programs=None):
-        self.daemons[name] = Daemon(name, [(programs or self.bin) / program, "--conf", self.conf(name)], self.directory / f"{name}.log")
+    def start(self, name, program="namespaced"):
+        self.daemons[name] = Daemon(name, [self.bin / program, "--conf", self.conf(name)], self.directory / f"{name}.log")
         self.daemons[name].start()
 
     def wipe(self, name):
@@ -73,7 +73,7 @@ class MasterPool:
             self.configure(name, *self.lists(self.members), self.join_line(name))
             self.start(name)
 
-    def start_data_server(self, masters, programs=None):
+    def start_data_server(self, masters):
         for name in "staging", "blocks":
             (self.directory / name).mkdir(exist_ok=True)
         self.conf("data").write_text("\n".join([
@@ -81,7 +81,7 @@ class MasterPool:
             *(f"storage.{key}.port={self.port + offset}" for offset, key in enumerate(["rpc", "ipc", "http"], 5)),
             f"storage.temp-data-dirs={self.directory}/staging", "jfs.namespaces=test",
             f"jfs.namespaces.test.oss.uri=file://{self.directory}/blocks", ""]))
-        self.start("data", "storaged", programs)
+        self.start("data", "storaged")
         wait_for("the data server", lambda: self.jindo("jfs", "-report").ok, 60)
 
     def command(self, group, *arguments, at=None):

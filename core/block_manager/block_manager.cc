@@ -115,10 +115,6 @@ absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
 }
 
 absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& request) const {
-  if (request.legacy && cluster_mode_.finalized) {
-    return absl::FailedPreconditionError(
-        "This data server is too old for this cluster. Upgrade it.");
-  }
   const bool joins = std::holds_alternative<ns::OpenVolume>(request.call) && request.cluster == 0;
   if (!joins && !std::holds_alternative<ns::ListVolumes>(request.call) &&
       IsForeign(request.cluster)) {
@@ -149,7 +145,6 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
                           .cluster_mode = cluster_mode_,
                           .mirrored_stamp = mirrored_stamp_,
                           .oldest_retained = oldest_retained_};
-  if (request.legacy) response.cluster_mode.reset();
   std::visit(
       [&]<typename Value>(const Value& value) {
         if constexpr (std::is_same_v<Value, ns::BlockRecoveries>) {
@@ -159,9 +154,6 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
         }
       },
       reply.value);
-  // Earlier data servers cannot decode the flag.
-  if (auto* const state = std::get_if<ns::BlockState>(&response.value))
-    state->block.object.lost &= cluster_mode_.extents;
   return response;
 }
 
@@ -426,7 +418,6 @@ BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const n
   if (open) token.generation_stamp = block.generation_stamp;
   if (!block.object.exists()) return token;
   token.object = block.object;
-  token.object.lost &= cluster_mode_.extents;  // as in Respond
   token.policy = CachePolicyOf(policy);
   token.bytes = std::min(block.bytes, block.object.bytes);
   const auto tag = volume_tags_.find(block.object.volume);

@@ -12,9 +12,9 @@ bool FollowsInSameCluster(uint64_t later, uint64_t earlier) {
   return later >= earlier && later - earlier < kNear;
 }
 
-// A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
+// A mirror does not have the last stamp.
 ObservedPosition MasterState::observed_position() const {
-  const bool stamped = cluster_mode.finalized && cluster_mode.kind != ns::ClusterMode::Kind::kPast;
+  const bool stamped = cluster_mode.kind != ns::ClusterMode::Kind::kPast;
   return {position, stamped ? cluster_mode.last_stamp : 0};
 }
 
@@ -85,7 +85,7 @@ Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& know
                             bool needs_room) const {
   using enum Disposal::Action;
   const uint64_t stamp = replica.generation_stamp;
-  const bool can_preserve = master_state_.cluster_mode.finalized && replica.bytes > 0;
+  const bool can_preserve = replica.bytes > 0;
   // Also a stale one: it has the beginning of the block, and the others may yet be lost.
   if (!needs_room && known.open && !known.writers.empty()) return {kKeep};
   if (!needs_room && known.IsCapturedIn(replica.bytes)) return {kKeep};

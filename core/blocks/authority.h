@@ -31,7 +31,7 @@ bool FollowsInSameCluster(uint64_t later, uint64_t earlier);
 // Used to detect a rollback of the masters.
 struct ObservedPosition {
   ns::Position position;
-  uint64_t last_stamp = 0;  // 0 for a clone or a recovery, and before an upgrade is finalized
+  uint64_t last_stamp = 0;  // 0 for a clone or a recovery
   friend auto operator<=>(const ObservedPosition&, const ObservedPosition&) = default;
 };
 

@@ -19,8 +19,7 @@ class AuthorityTest : public ::testing::Test {
     return As(role).Dispose({.generation_stamp = stamp, .bytes = 10}, known, needs_room);
   }
 
-  MasterState master_state_{ns::Position::Of(2, 9),
-                            {.branch = kSkip, .last_stamp = kOwn, .finalized = true}};
+  MasterState master_state_{ns::Position::Of(2, 9), {.branch = kSkip, .last_stamp = kOwn}};
 };
 
 TEST(DescendsFromTest, TellsHistoriesApartThatHavePassedTheSamePosition) {

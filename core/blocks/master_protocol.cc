@@ -13,7 +13,9 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr uint8_t kLegacyMessageVersion = 1, kMessageVersion = 2;
+constexpr uint8_t kMessageVersion = 2;
+// In each response. Release 0.4.0 sends less until its upgrade is finalized.
+constexpr uint8_t kFinalizedMark = 3;
 // Room for a full page of replica reports or deleted objects.
 constexpr size_t kMaxRequestBytes = 512 << 10;
 
@@ -105,26 +107,16 @@ void ValueFields(Archive& a, T& value) {
   }
 }
 
-// What legacy responses lack.
+// What precedes the value of a response.
 template <typename Archive, typename S, typename T>
 void ClusterModeFields(Archive& a, S& cluster_mode, T& value) {
   a.Choice(cluster_mode.kind, ns::ClusterMode::Kind::kPast);
   a(cluster_mode.branch, cluster_mode.last_stamp);
-  // One byte has all three, as it had the first alone.
-  auto rules = static_cast<uint8_t>(cluster_mode.snapshots   ? 3
-                                    : cluster_mode.extents   ? 2
-                                    : cluster_mode.finalized ? 1
-                                                             : 0);
-  a.Choice(rules, uint8_t{3});
-  if constexpr (!std::is_const_v<S>) {
-    cluster_mode.finalized = rules >= 1;
-    cluster_mode.extents = rules >= 2;
-    cluster_mode.snapshots = rules >= 3;
-  }
-  if (cluster_mode.snapshots) {
-    a(cluster_mode.captures);
-    if constexpr (kIs<T, ns::BlockState>) a(value.captured_bytes);
-  }
+  uint8_t mark = kFinalizedMark;
+  a.Fixed(mark);
+  a.Require(mark == kFinalizedMark);
+  a(cluster_mode.captures);
+  if constexpr (kIs<T, ns::BlockState>) a(value.captured_bytes);
   a(cluster_mode.mirrored);
   if constexpr (kIs<T, ns::VolumeList>) {
     a(value.cluster_marker.mirror, value.cluster_marker.hold_seconds,
@@ -136,13 +128,11 @@ void ClusterModeFields(Archive& a, S& cluster_mode, T& value) {
   }
 }
 
-bool IsLegacy(std::string_view message) { return Decoder(message).U8() == kLegacyMessageVersion; }
-
 template <typename Variant, typename Fields>
-std::string EncodeMessage(bool legacy, uint64_t header, const Variant& body, const Fields& fields) {
+std::string EncodeMessage(uint64_t header, const Variant& body, const Fields& fields) {
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(legacy ? kLegacyMessageVersion : kMessageVersion);
+  out.U8(kMessageVersion);
   out.U64(header);
   out.U8(static_cast<uint8_t>(body.index()));
   OutArchive archive(&out);
@@ -153,7 +143,7 @@ std::string EncodeMessage(bool legacy, uint64_t header, const Variant& body, con
 template <typename Variant, typename Fields>
 bool DecodeMessage(std::string_view bytes, uint64_t* header, Variant* body, const Fields& fields) {
   Decoder in(bytes);
-  if (in.U8() != kMessageVersion && !IsLegacy(bytes)) return false;
+  if (in.U8() != kMessageVersion) return false;
   *header = in.U64();
   if (!EmplaceAlternative(in.U8(), body)) return false;
   InArchive archive(&in);
@@ -175,10 +165,8 @@ constexpr auto kCallFields = [](auto& archive, auto& call) { CallFields(archive,
 template <typename Response>
 auto ResponseFields(Response& response) {
   return [&response](auto& archive, auto& value) {
-    if (response.cluster_mode.has_value()) {
-      archive(response.mirrored_stamp, response.oldest_retained.packed);
-      ClusterModeFields(archive, *response.cluster_mode, value);
-    }
+    archive(response.mirrored_stamp, response.oldest_retained.packed);
+    ClusterModeFields(archive, response.cluster_mode, value);
     ValueFields(archive, value);
   };
 }
@@ -192,16 +180,15 @@ bool IsMasterMethod(std::string_view method) {
 }
 
 std::string EncodeMasterRequest(const MasterRequest& request) {
-  return EncodeMessage(request.legacy, request.cluster, request.call, kCallFields);
+  return EncodeMessage(request.cluster, request.call, kCallFields);
 }
 
 std::string EncodeMasterResponse(const MasterResponse& response) {
-  return EncodeMessage(!response.cluster_mode.has_value(), response.position.packed, response.value,
-                       ResponseFields(response));
+  return EncodeMessage(response.position.packed, response.value, ResponseFields(response));
 }
 
 std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes) {
-  MasterRequest request{.legacy = IsLegacy(bytes)};
+  MasterRequest request;
   if (bytes.size() > kMaxRequestBytes) return std::nullopt;
   if (!DecodeMessage(bytes, &request.cluster, &request.call, kCallFields)) return std::nullopt;
   return request;
@@ -209,7 +196,6 @@ std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes) {
 
 std::optional<MasterResponse> DecodeMasterResponse(std::string_view bytes) {
   MasterResponse response;
-  if (IsLegacy(bytes)) response.cluster_mode.reset();
   if (!DecodeMessage(bytes, &response.position.packed, &response.value, ResponseFields(response))) {
     return std::nullopt;
   }

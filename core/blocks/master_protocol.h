@@ -76,7 +76,6 @@ struct Tasks {
   std::vector<Claim> claims = {};
   std::vector<Suspect> suspects = {};  // to check now
 
-  // Legacy responses lack the rest.
   enum class Order : uint8_t { kNone = 0, kDrain = 1, kResume = 2 };
   Order order = Order::kNone;  // of an operator; it holds until the next one, or a restart
   bool excluded = false;       // the server is to stay drained for as long as this is set
@@ -95,7 +94,6 @@ struct MasterRequest {
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;
   Call call;
-  bool legacy = false;  // its sender is older than ns::kAuthorityFeatureLevel
 };
 
 struct MasterResponse {
@@ -104,12 +102,10 @@ struct MasterResponse {
                    ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures>;
   ns::Position position;  // of the state that has answered
   Value value;
-  std::optional<ns::ClusterMode> cluster_mode =
-      ns::ClusterMode();  // of that state; unset for a legacy request
-  // The mirror knows all blocks that were opened with a stamp up to this one. Only with
-  // `cluster_mode`.
+  ns::ClusterMode cluster_mode = {};  // of that state
+  // The mirror knows all blocks that were opened with a stamp up to this one.
   uint64_t mirrored_stamp = UINT64_MAX;
-  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket; only with `cluster_mode`
+  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket
   friend bool operator==(const MasterResponse&, const MasterResponse&) = default;
 };
 
@@ -120,7 +116,8 @@ bool IsMasterMethod(std::string_view method);
 
 std::string EncodeMasterRequest(const MasterRequest& request);
 std::string EncodeMasterResponse(const MasterResponse& response);
-// Return nothing if the bytes are not such a message of this version.
+// Return nothing if the bytes are not such a message, or come from a cluster that is older than
+// ns::kVersion040.
 std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes);
 std::optional<MasterResponse> DecodeMasterResponse(std::string_view bytes);
 

@@ -62,10 +62,18 @@ TEST(MasterProtocolTest, CallsArriveWithAllTheirFields) {
                 [](auto& c) { return std::tie(c.after, c.limit); });
 }
 
-TEST(MasterProtocolTest, OlderDataServersKeepTheirFormat) {
-  const std::string header = "\1" + std::string(8, '\0');
-  EXPECT_TRUE(DecodeMasterRequest(header + "\2\11").value().legacy);
-  EXPECT_EQ(EncodeMasterResponse({{}, ns::NewStamps{1, 2}, std::nullopt}), header + "\3\1\2");
+TEST(MasterProtocolTest, PeersFromBeforeAFinalized040AreRefused) {
+  const std::string header(8, '\0');
+  EXPECT_TRUE(DecodeMasterRequest("\2" + header + "\2\11"));
+  EXPECT_FALSE(DecodeMasterRequest("\1" + header + "\2\11"));
+
+  std::string response = EncodeMasterResponse({});
+  ASSERT_TRUE(response.ends_with(std::string("\3\0\0", 3)));
+  for (const char unfinalized : {0, 1, 2}) {
+    response[response.size() - 3] = unfinalized;
+    EXPECT_FALSE(DecodeMasterResponse(response));
+    EXPECT_FALSE(DecodeMasterResponse(response.substr(0, response.size() - 1)));
+  }
 }
 
 TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {

@@ -68,13 +68,12 @@ struct Footer {
   uint64_t bytes = 0;        // of the block, in this object
   uint32_t crc32c = 0;       // of the block up to the last of them, with the prefix
   uint32_t sums_crc32c = 0;  // of all the checksums between bytes and footer
-  // The generation stamp of the replica that became the object. 0 if older data servers, which
-  // reject any other value, may still read it.
+  // The generation stamp of the replica that became the object. 0 before release 0.4.0.
   uint64_t generation_stamp = 0;
   SumFormat format = {};  // see OpenBlock
   Prefix prefix = {};
   // FileTagOf the file that had the block; a concat moves blocks to another one. 0 before
-  // ns::kExtentRules.
+  // release 0.4.0.
   uint32_t file_tag = 0;
 
   ns::Extent extent() const { return {id.stamp, prefix.bytes, prefix.bytes + bytes, crc32c}; }

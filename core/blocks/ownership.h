@@ -54,7 +54,7 @@ enum class StoreRole : uint8_t {
 // Returns the word that pages and reports show: "unknown", "owner", "guest" or "superseded".
 const char* RoleName(StoreRole role);
 
-// `owners` are the creator of the volume, and then those in its markers. Before kAuthorityRules a
+// `owners` are the creator of the volume, and then those in its markers. Before release 0.4.0 a
 // recovery kept the branch, whose highest lineage is the owner. REQUIRES: `owners` is not empty.
 StoreRole RoleOf(const Owner& self, std::span<const Owner> owners);
 

@@ -67,8 +67,7 @@ uint64_t ChooseReplicaStart(const Context& context, const ns::BlockState& known,
   const ns::Object& stored = known.block.object;
   const absl::StatusOr<Volume*> volume = context.volumes->Of(known.ns);
   // Nothing is built on lost bytes: the copy fails unless they are back.
-  if (bytes == 0 || stored.lost || !volume.ok() || stored.volume != (*volume)->number() ||
-      !context.masters->last_master_state().cluster_mode.extents) {
+  if (bytes == 0 || stored.lost || !volume.ok() || stored.volume != (*volume)->number()) {
     return 0;
   }
   return ChooseExtentStart(stored, bytes);
@@ -171,7 +170,7 @@ class WriteSetup {
   absl::Status ContinueReplica(const Replica& replica) {
     // Its writer has outlived a recovery. With the new stamp, no earlier moment would recognize it.
     const MasterState master_state = context_.masters->last_master_state();
-    if (master_state.cluster_mode.finalized && !master_state.Owns(replica.block.generation_stamp)) {
+    if (!master_state.Owns(replica.block.generation_stamp)) {
       JFS_RETURN_IF_ERROR(PreserveReplica(context_, master_state, &*claim_));
     }
     block_ = replica.block;
@@ -196,10 +195,7 @@ class WriteSetup {
               .id = request_.block,
               .generation_stamp = plan_.generation_stamp,
               .volume = volume_->number()};
-    // Earlier builds can read neither a replica nor an object that names another format.
-    if (context_.masters->last_master_state().cluster_mode.finalized &&
-        operation_.sums.type != SumType::kNone)
-      block_.format = operation_.sums;
+    if (operation_.sums.type != SumType::kNone) block_.format = operation_.sums;
     const bool copies = plan_.kind == PlanKind::kCopy;
     block_.BeginCopy(copies ? ChooseReplicaStart(context_, *known_, request_.min_bytes)
                             : request_.start);

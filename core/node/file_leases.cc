@@ -108,7 +108,7 @@ std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::L
     if (holder.releasing != 0 && !holder.takeover && now < holder.propose_again) continue;
     backlog = backlog || lease.files > room;
     if (room == 0) continue;
-    const bool sliced = lease.files > room && release == Release::kSlices;
+    const bool sliced = lease.files > room;
     holder.releasing = lease.lease;
     holder.takeover = false;
     holder.propose_again = sliced ? now : now + kProposeAgain;

@@ -53,10 +53,10 @@ class FileLeases {
   // Returns false if no lease at all can be past its soft limit. Cheap.
   bool AnyPastSoftLimit(Micros now) const { return now >= next_soft_; }
 
-  enum class Release : uint8_t { kNone, kWholeLeases, kSlices };
+  enum class Release : uint8_t { kNone, kSlices };
   // Returns the leases whose release must be proposed now: they are past the hard limit, and were
-  // not proposed within the last few seconds. They have at most `release_files` files, unless a
-  // larger lease cannot be sliced. The others wait until these releases are decided.
+  // not proposed within the last few seconds. They have at most `release_files` files. The
+  // others wait until these releases are decided.
   // `leases` are all leases of the state; holders of other leases are forgotten. It must reflect
   // all calls up to `decided`, which are refused or applied. The caller must add the result as the
   // calls from `next_call` on.

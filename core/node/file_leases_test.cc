@@ -59,9 +59,6 @@ TEST(FileLeasesTest, OnlySoManyFilesAreReleasedAtATime) {
   due = leases.Due({{"b", 2, 500}, {"c", 3, 1}}, kSlices, 2, 3, At(1202));
   ASSERT_EQ(due.size(), 1u);
   EXPECT_EQ(due[0].max_files, 0u);
-  due = leases.Due({{"c", 3, 900}}, FileLeases::Release::kWholeLeases, 3, 4, At(1203));
-  ASSERT_EQ(due.size(), 1u);
-  EXPECT_EQ(due[0].max_files, 0u) << "an older master could not read a slice";
 }
 
 TEST(FileLeasesTest, TheRenewalOfAForgottenHolderCounts) {

@@ -16,7 +16,7 @@
 #include "core/kv/state_store.h"
 #include "core/log/disk.h"
 #include "core/mirror/io.h"
-#include "core/ns/api/feature_level.h"
+#include "core/ns/api/cluster_version.h"
 #include "core/ns/api/reply.h"
 #include "core/ns/api/request.h"
 #include "core/ots/retrying_call.h"
@@ -55,7 +55,7 @@ struct Tick {};
 struct PeerPayload {
   NodeId from;
   SharedBytes payload;
-  uint64_t feature_level = ns::kKnownFeatureLevel;  // from the hello of the connection
+  uint64_t feature_level = ns::kNewestVersion;  // from the hello of the connection
 };
 
 struct DiskDone {

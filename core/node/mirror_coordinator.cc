@@ -70,7 +70,7 @@ mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const Mirror
   return {.cluster = ClusterText(context.cluster),
           .term = context.term.value,
           .lease = config.lease,
-          .secured = config.bucket && config.secured && context.state->cluster_mode().finalized};
+          .secured = config.bucket && config.secured};
 }
 
 // An uploader deletes only while it has the fence, which shows that its state is the present one.
@@ -234,13 +234,6 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* call
   const ns::RecoveryState recovery = context.state->recovery().state;
   const bool undecided =
       recovery != ns::RecoveryState::kNone || record.state == ns::MirrorState::kUndecided;
-  if (config_.bucket && context.too_old_for_backfill != NodeId{}) {
-    EndUpload();
-    SetProblem(absl::StrCat("master ", context.too_old_for_backfill.value,
-                            " is too old for namespace.mirror.uri. Upgrade it"),
-               out);
-    return !undecided;
-  }
   if (undecided) return Decide(context, calls, out);
   if (record.state == ns::MirrorState::kOff) {
     if (uploader_ != nullptr) EndTerm();
@@ -284,13 +277,6 @@ absl::Status MirrorCoordinator::KeepMirror(const Context& context, mirror::Write
 // the store answers, a backfill can begin.
 absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Writer writer,
                                               Calls* calls, Output* out) {
-  if (context.too_old_for_backfill != NodeId{}) {
-    EndUpload();
-    SetProblem(absl::StrCat("the mirror is stale, and master ", context.too_old_for_backfill.value,
-                            " is too old for a backfill. Upgrade it"),
-               out);
-    return absl::OkStatus();
-  }
   writer.backfill = mirror::BackfillPlan{context.state->position().sequence() + 1, {}};
   writer.look_only = true;
   JFS_RETURN_IF_ERROR(Upload(context, writer, {}, calls, out));
@@ -421,20 +407,17 @@ absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls
   writer.claim_only = !upload;
   JFS_RETURN_IF_ERROR(Upload(context, writer, {source.last, source.chain}, calls, out));
   if (MayClaim() && MayPropose(context.now)) {
+    // The cluster's id is random, but its disks can be copied.
+    const uint64_t random =
+        HashCombine(HashCombine(context.cluster.value, place_), context.now.value);
     ns::ClaimRecovered claimed{.lineage = static_cast<uint16_t>(writer.lineage),
                                .mirror_on = upload,
                                .outbox_bytes = config_.outbox_bytes,
                                .whole = config_.whole()};
-    if (context.state->cluster_mode().finalized) {
-      // The cluster's id is random, but its disks can be copied.
-      const uint64_t random =
-          HashCombine(HashCombine(context.cluster.value, place_), context.now.value);
-      claimed.skip = random % ns::kMostSkipped + 1;
-      claimed.fencing_token = {place_, uploader_->status().revision};
-    }
+    claimed.skip = random % ns::kMostSkipped + 1;
+    claimed.fencing_token = {place_, uploader_->status().revision};
     calls->AddInternal(claimed);
-    if (config_.bucket && claimed.skip != 0)
-      InheritRetention(*context.state, claim.loaded->slot.retention, calls);
+    if (config_.bucket) InheritRetention(*context.state, claim.loaded->slot.retention, calls);
   }
   return absl::OkStatus();
 }
@@ -503,11 +486,10 @@ void MirrorCoordinator::KeepFencingToken(const Context& context, const mirror::U
       (record.state == ns::MirrorState::kOn || authority.kept.place != 0) && !record.whole;
   lost_ = had_mirror && status.rival_lineage != 0 &&
           (authority.kept.place == place_ || status.rival_lineage > state.position().lineage());
-  const bool reports_loss = lost_ && !authority.mirror_lost && context.all_know_authority;
+  const bool reports_loss = lost_ && !authority.mirror_lost;
   const bool has_moved =
       status.phase == mirror::UploadPhase::kRunning && record.recording() &&
-      (authority.kept.place != place_ || authority.kept.revision > status.revision) &&
-      state.cluster_mode().finalized;
+      (authority.kept.place != place_ || authority.kept.revision > status.revision);
   if (!reports_loss && !has_moved) return;
   if (context.now >= token_proposed_ + kSecond) {
     token_proposed_ = context.now;

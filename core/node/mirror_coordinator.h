@@ -104,9 +104,6 @@ class MirrorCoordinator {
     ClusterId cluster;
     const ns::Namespace* state = nullptr;
     const kv::View* store = nullptr;
-    NodeId too_old_for_backfill;  // a master that does not know backfills, or this kind of mirror;
-                                  // NodeId{}: none
-    bool all_know_authority = true;  // ns::kAuthorityFeatureLevel
   };
   // As leader, when everything committed is applied. True if it is decided whether there is a
   // mirror, so that namespaces may be made. A status is a read error, terminal.

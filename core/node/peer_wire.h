@@ -10,7 +10,7 @@
 
 #include "core/base/identity.h"
 #include "core/node/io.h"
-#include "core/ns/api/feature_level.h"
+#include "core/ns/api/cluster_version.h"
 
 // The bytes between peers: frames with CRC, and the hello that opens every connection. Format:
 // docs/internals/formats/peer.md.
@@ -26,7 +26,7 @@ inline constexpr uint16_t kPeerVersion = 1;
 struct PeerHello {
   uint16_t version = kPeerVersion;
   // The highest one that the sender knows. Release 0.2.0 sends 0.
-  uint64_t feature_level = ns::kKnownFeatureLevel;
+  uint64_t feature_level = ns::kNewestVersion;
   NodeId from, to;
   Incarnation incarnation;
   ClusterId cluster;  // ClusterId{}: not formed yet

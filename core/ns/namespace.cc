@@ -12,7 +12,6 @@
 #include "core/base/status_macros.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/api/error_text.h"
-#include "core/ns/api/feature_level.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/recovery/recovery.h"
@@ -27,8 +26,8 @@ namespace {
 // A batch moves log time forward by at most this much, even if the leader says more. So a wrong
 // clock cannot make log time faster than real time.
 constexpr uint64_t kMaxElapsedMillis = 10'000;
-// The longest argument of a refusal, and of a remembered one from kSnapshotRules on; the rest is
-// cut. Refusals repeat texts of the request, which no client should fill the disks with.
+// The longest argument of a refusal, and of a remembered one; the rest is cut. Refusals repeat
+// texts of the request, which no client should fill the disks with.
 constexpr size_t kMaxArgumentBytes = 16 << 10, kMaxRememberedArgumentBytes = 1 << 10;
 
 // Of a diff without pages, in memory.
@@ -58,24 +57,11 @@ Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const CreateNames
   return Answer(NewNamespace{id});
 }
 
-void SetLimitsNow(Transaction* tx, const SetLimits& limits) {
-  State& state = tx->state();
-  if (state.limits == limits) return;
-  const bool had_events = state.limits.rules >= kSnapshotRules;
-  state.limits = limits;
-  if (!had_events) tx->RestartEvents();
-  if (limits.rules != kFirstRules) tx->RaiseFeatureLevel(FeatureLevelOf(limits));
-  // Before the first Finish there is no row to replace. That Finish will write this value.
-  if (state.limits_row_hash == 0) return;
-  state.limits_row_hash =
-      tx->rows().Replace(MetaKey(MetaRow::kLimits), state.limits_row_hash, EncodeRecord(limits));
-}
-
 Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const FinalizeUpgrade& op) {
   if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "finalizeUpgrade"});
   SetLimits limits = tx->limits();
-  limits.rules = std::max(limits.rules, op.rules);
-  SetLimitsNow(tx, limits);
+  limits.version = std::max(limits.version, op.version);
+  tx->PutLimits(std::move(limits));
   return Reply{};
 }
 
@@ -116,8 +102,6 @@ Reply ExecuteForCluster(Transaction* tx, const Caller& caller, const BeginBackfi
   // something to do must not change the position: only this store knows that.
   tx->MarkChanged();
   if (op.only_if_stale && state != MirrorState::kStale) return Reply{};
-  // An older version would not know how to go on.
-  tx->RaiseFeatureLevel(kBackfillFeatureLevel);
   outbox.BeginBackfill(tx->state().counters.sequence + 1, tx->NextInodeId(), op.outbox_bytes,
                        op.replaces);
   tx->RestartOutbox();
@@ -132,10 +116,6 @@ Reply ExecuteForCluster(Transaction* tx, const Caller&, const FinishBackfill& op
 Reply ExecuteForCluster(Transaction* tx, const Caller&, const SetMirror& op) {
   const bool empty = tx->state().counters.sequence == 0;
   tx->state().outbox.Decide(op.on, op.outbox_bytes, empty, op.whole);
-  if (tx->state().outbox.record().whole) {
-    // An older version would not record everything.
-    tx->RaiseFeatureLevel(kWholeFeatureLevel);
-  }
   tx->FollowOutbox();
   return Reply{};
 }
@@ -143,12 +123,11 @@ Reply ExecuteForCluster(Transaction* tx, const Caller&, const SetMirror& op) {
 Reply ExecuteForCluster(Transaction* tx, const Caller&, const MirrorProgress& op) {
   tx->state().outbox.Advance(op.sequence);
   tx->state().outbox.SetFloor(op.floor);
-  if (op.floor.has_value()) tx->RaiseFeatureLevel(kBucketFeatureLevel);
   return Reply{};
 }
 
 Reply ExecuteForCluster(Transaction* tx, const Caller&, const SetLimits& op) {
-  SetLimitsNow(tx, op);
+  tx->PutLimits(op);
   return Reply{};
 }
 
@@ -213,10 +192,8 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
 }
 
 absl::Status RememberCall(Transaction* tx, uint64_t index, uint32_t ordinal, RetryRecord record) {
-  if (tx->limits().rules >= kSnapshotRules) {
-    for (std::string& argument : record.reply.arguments)
-      CutText(kMaxRememberedArgumentBytes, &argument);
-  }
+  for (std::string& argument : record.reply.arguments)
+    CutText(kMaxRememberedArgumentBytes, &argument);
   return tx->state().retry_cache.Insert(tx->view(), index, ordinal, record, &tx->rows());
 }
 
@@ -261,16 +238,12 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   reply.position = state.position();
   // Clients retry such a call under the same id until it gets through.
   const bool postponed = reply.code == Code::kSubtreeNotChecked || reply.code == Code::kKeyNeeded ||
-                         (reply.code == Code::kSafeMode && state.limits.rules >= kIsolationRules);
+                         reply.code == Code::kSafeMode;
   if (remembered && !postponed) {
     JFS_RETURN_IF_ERROR(RememberCall(
         tx, index, ordinal,
         {command.call, command.caller.user, operation, counters.log_time_millis, reply}));
   }
-  // With a limit in bytes, one busy user could make the retries of all others run twice.
-  if (state.limits.rules >= kSnapshotRules) return reply;
-  JFS_RETURN_IF_ERROR(state.retry_cache.EvictTo(tx->view(), state.limits.retry_cache_bytes,
-                                                counters.log_time_millis, &tx->rows()));
   return reply;
 }
 
@@ -313,6 +286,7 @@ class Namespace::Impl {
 
     state_->TrimTree();
     Transaction tx(state_.get(), &view, batch);
+    if (state_->is_new()) tx.RestartEvents();
     JFS_RETURN_IF_ERROR(state_->retry_cache.Expire(tx.view(), counters.log_time_millis,
                                                    state_->limits.retry_cache_millis, &tx.rows()));
     // An expired token stays for a while, so that its users hear what is wrong with it.
@@ -378,7 +352,7 @@ Namespace::LargeCheck Namespace::FindLargeCheck(const kv::View& view, const Comm
                [](const Rename2& op) { return op.to_trash ? &op.source : nullptr; },
                [](const auto&) { return nullptr; }},
       command.operation);
-  if (path == nullptr || limits().rules < kIsolationRules) return std::nullopt;
+  if (path == nullptr) return std::nullopt;
   SubtreeVerdict outdated;  // by the commands that are applied before this one
   return TrySubtree(impl_->state(), view, command.ns, command.caller, *path,
                     SubtreeCheck::Kind::kRemove, rows, &outdated);
@@ -430,7 +404,7 @@ Position Namespace::position() const { return impl_->state().position(); }
 
 uint64_t Namespace::state_hash() const { return impl_->state().state_hash; }
 
-uint64_t Namespace::feature_level() const { return impl_->state().schema.feature_level; }
+bool Namespace::is_new() const { return impl_->state().is_new(); }
 
 Namespace::Totals Namespace::totals(NamespaceId ns) const {
   const Directory* const root = impl_->state().Root(ns);
@@ -528,7 +502,7 @@ const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 
 Namespace::RetryCacheStatus Namespace::retry_cache() const {
   const RetryCache& cache = impl_->state().retry_cache;
-  return {cache.totals().rows, cache.totals().bytes, cache.evicted_age_millis()};
+  return {cache.totals().rows, cache.totals().bytes};
 }
 
 Namespace::DirectoryCacheStatus Namespace::directory_cache() const {

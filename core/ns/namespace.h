@@ -37,8 +37,8 @@ class Namespace {
   // Opens the state in `view`, in time linear in its open files. An empty view is an empty state.
   // Between calls, memory has about `cache_size` directories besides those above open files.
   //
-  // Returns DataLoss if a row cannot be decoded, and FailedPrecondition for an unknown schema
-  // version or stale indexes: see EnsureIndexes. REQUIRES: cache_size > 0.
+  // Returns DataLoss if a row cannot be decoded, and FailedPrecondition for a state that is too
+  // old or too new, or has stale indexes: see EnsureIndexes. REQUIRES: cache_size > 0.
   static absl::StatusOr<std::unique_ptr<Namespace>> Open(const kv::View& view, PlantedBugs bugs,
                                                          size_t cache_size = kDefaultCacheSize);
   ~Namespace();
@@ -84,7 +84,9 @@ class Namespace {
   // their states differ. Apply keeps it up to date. It has a row of its own, so that Open need not
   // read all files. fsck computes it again.
   uint64_t state_hash() const;
-  uint64_t feature_level() const;  // see feature_level.h
+  // Returns whether no entry has been applied yet. The first one sets the cluster version.
+  bool is_new() const;
+  uint64_t cluster_version() const { return limits().version; }
 
   using Totals = TreeTotals;
   Totals totals(NamespaceId ns) const;
@@ -176,8 +178,6 @@ class Namespace {
 
   struct RetryCacheStatus {
     uint64_t rows = 0, bytes = 0;
-    // How old, in log time, the youngest row is that the byte limit pushed out. 0: none was.
-    uint64_t evicted_age_millis = 0;
   };
   RetryCacheStatus retry_cache() const;
   struct DirectoryCacheStatus {

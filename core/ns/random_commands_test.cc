@@ -53,7 +53,7 @@ TEST(RandomCommandsTest, StateIsCleanAndEqualHoweverItIsKept) {
 
     SetLimits limits;
     limits.retry_cache_millis = 60'000;
-    limits.retry_cache_bytes = 20'000;
+    limits.retry_cache_millis = 20'000;
     limits.max_directory_items = 3;
     Known known;
     for (int step = 0; step < 600; ++step) {

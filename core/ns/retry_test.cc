@@ -68,41 +68,20 @@ TEST(RetryTest, ExpiresByLogTimeNotByWallTime) {
   EXPECT_EQ(world.Tree(), "/d/");
 }
 
-TEST(RetryTest, ByteLimitPushesOutTheOldest) {
-  TestWorld world;
-  SetLimits limits;
-  limits.retry_cache_bytes = 1000;
-  world.Run(limits);
-  world.elapsed_millis = 100;
-  for (int i = 0; i < 100; ++i) {
-    world.Run(Mkdirs{"/d" + std::to_string(i)}, Superuser(), {"0123456789abcdef", i});
-    EXPECT_LE(world.ns().retry_cache().bytes, 1000u);
-  }
-  EXPECT_GT(world.ns().retry_cache().rows, 2u);
-  EXPECT_LT(world.ns().retry_cache().rows, 20u);
-  EXPECT_EQ(world.ns().retry_cache().evicted_age_millis, 100 * world.ns().retry_cache().rows);
-  EXPECT_EQ(world.Findings(), "");
-  // The youngest is remembered, the oldest is executed again.
-  world.Run(Delete{"/d99", true});
-  world.Run(Delete{"/d0", true});
-  world.Run(Mkdirs{"/d99"}, Superuser(), {"0123456789abcdef", 99});
-  world.Run(Mkdirs{"/d0"}, Superuser(), {"0123456789abcdef", 0});
-  EXPECT_EQ(world.Ask(GetFileInfo{"/d99"}).value, Value(Absent{}));
-  EXPECT_NE(world.Ask(GetFileInfo{"/d0"}).value, Value(Absent{}));
-}
-
 // The threads of one client overtake each other.
 TEST(RetryTest, CallIdsMayComeInAnyOrder) {
   TestWorld world;
   SetLimits limits;
-  limits.retry_cache_bytes = 1000;
+  limits.retry_cache_millis = 1000;
   world.Run(limits);
   const auto call = [&](int i) {
     return world.Run(Mkdirs{"/d" + std::to_string(i)}, Superuser(), {kCall.client, i * 37 % 100});
   };
   std::vector<Reply> first;
   for (int i = 0; i < 100; ++i) {
+    world.elapsed_millis = 100;
     first.push_back(call(i));
+    world.elapsed_millis = 0;
     if (i == 50) world.Reopen();
     // An answer that is not remembered would have the newest position.
     for (int back = 0; back < static_cast<int>(world.ns().retry_cache().rows); ++back) {
@@ -141,9 +120,6 @@ TEST(RetryTest, AnotherCallUnderTheSameIdIsRefused) {
 
 TEST(RetryTest, LongNamesDoNotPushOthersOut) {
   TestWorld world;
-  SetLimits limits;
-  limits.retry_cache_bytes = 4 << 20;
-  world.Run(limits);
   const CallId kept = {"client", 1};
   ASSERT_EQ(world.Run(Mkdirs{"/d"}, Superuser(), kept).code, Code::kOk);
   const std::string path = "/" + std::string(1'000'000, 'x');
@@ -153,7 +129,7 @@ TEST(RetryTest, LongNamesDoNotPushOthersOut) {
     ASSERT_LT(refused.arguments.at(0).size(), 20'000u);
   }
   EXPECT_GT(world.ns().retry_cache().rows, 50u);
-  EXPECT_EQ(world.ns().retry_cache().evicted_age_millis, 0u);
+  EXPECT_LT(world.ns().retry_cache().bytes, 4u << 20);
 }
 
 TEST(PositionTest, CountsWhatChangesTheTree) {
@@ -177,21 +153,6 @@ TEST(PositionTest, CountsWhatChangesTheTree) {
   EXPECT_EQ(steps(CreateNamespace{"test"}), 0u);
   EXPECT_EQ(steps(CreateNamespace{"other"}), 1u);
   EXPECT_EQ(world.Ask(GetFileInfo{"/"}).position, world.ns().position());
-}
-
-TEST(OpenTest, UnknownFeatureLevel) {
-  TestWorld world;
-  std::string newer;
-  newer.push_back(SchemaRecord::kVersion);
-  newer.push_back(kKnownFeatureLevel + 1);
-  kv::WriteBatch batch;
-  batch.Put(MetaKey(MetaRow::kSchema), newer);
-  ASSERT_TRUE(world.store().Write(batch).ok());
-  const auto opened = Namespace::Open(world.store(), PlantedBugs());
-  EXPECT_EQ(opened.status().code(), absl::StatusCode::kFailedPrecondition);
-  const std::string level = std::to_string(kKnownFeatureLevel + 1);
-  EXPECT_NE(opened.status().message().find("feature level " + level), absl::string_view::npos)
-      << opened.status();
 }
 
 TEST(OpenTest, UnknownSchemaAndCorruption) {

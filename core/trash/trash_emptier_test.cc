@@ -108,7 +108,6 @@ TEST(TrashEmptierTest, TouchesNothingButCheckpoints) {
 
 TEST(TrashEmptierTest, DoesNotTakeTrashedDirectoriesOfASnapshottableHomeForCheckpoints) {
   TrashWorld trash;
-  trash.world.Run(ns::SetLimits{.rules = ns::kNewestRules});
   for (const char* path : {"a/Current/new", "a/200101000000/old", "Current/200101000000/x",
                            "261226040900/200101000000/y"})
     trash.world.Run(ns::Mkdirs{Concat("/user/a/.Trash/", path)});
@@ -120,7 +119,6 @@ TEST(TrashEmptierTest, DoesNotTakeTrashedDirectoriesOfASnapshottableHomeForCheck
 
 TEST(TrashEmptierTest, EmptiesTheTrashOfEachZone) {
   TrashWorld trash;
-  trash.world.Run(ns::SetLimits{.rules = ns::kNewestRules});
   for (const char* zone : {"/a", "/b", "/c"}) {
     trash.world.Run(ns::Mkdirs{zone});
     trash.world.Run(ns::CreateZone{zone, {"k", ns::CipherSuite::kAesCtr}});

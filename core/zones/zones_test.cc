@@ -21,7 +21,6 @@ using testing::ElementsAre;
 class ZonesTest : public testing::Test {
  protected:
   ZonesTest() {
-    world_.Run(ns::SetLimits{.rules = ns::kNewestRules});
     world_.Make("/z/");
     Run(ns::CreateZone{"/z", {"k"}});
     codes_.clear();
@@ -127,16 +126,14 @@ TEST_F(ZonesTest, OneBadEdekFailsAlone) {
   EXPECT_THAT(InfoOf("/z/new"), testing::EndsWith("k@1"));
 }
 
-TEST(ZoneUpgradeTest, AttributesOfAnEarlierReleaseDecryptAtOnceAndBindAfterFinalization) {
+TEST(RawZoneTest, CopiedAttributesMakeAZone) {
   ns::TestWorld world;
-  world.Make("/z/ /z/f /z/g");
+  world.Make("/z/ /z/f");
   world.Run(ns::SetXAttr{"/.reserved/raw/z", {ns::ZoneXAttrName(), "\x08\x02\x10\x02\x1a\x01k"}});
   world.Run(
       ns::SetXAttr{"/.reserved/raw/z/f",
                    {ns::EdekXAttrName(), ns::EncodeEdek({"m", std::string(16, 'i'), "k@0"})}});
   EXPECT_NE(std::get<ns::FileStatus>(world.Ask(ns::GetFileInfo{"/z/f"}).value).encryption, "");
-  EXPECT_EQ(world.Run(ns::Rename2{"/z/g", "/g"}).code, Code::kOk);
-  world.Run(ns::FinalizeUpgrade{});
   EXPECT_EQ(world.Run(ns::Rename2{"/z/f", "/f"}).code, Code::kZoneBorder);
 }
 

@@ -76,12 +76,6 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} is below its disk reserve. Writes stop when a majority is."
-      - alert: RetryCacheIsTooSmall
-        expr: jfs_retry_cache_evicted_age_milliseconds > 0 and jfs_retry_cache_evicted_age_milliseconds < 300000
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} forgets calls that clients may still repeat. Finalize the upgrade, or raise namespace.retry-cache.bytes."
       - alert: SnapshotScheduleIsOverdue
         expr: jfs_fs_snapshot_schedule_overdue_seconds > 900 and jfs_serving == 1
         for: 1m

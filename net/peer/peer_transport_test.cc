@@ -40,7 +40,7 @@ class LogLines : public spdlog::sinks::base_sink<std::mutex> {
 
 struct Inbox : PeerTransport::Receiver {
   void OnPayload(const node::PeerHello& hello, SharedBytes payload) override {
-    EXPECT_EQ(hello.feature_level, ns::kKnownFeatureLevel);
+    EXPECT_EQ(hello.feature_level, ns::kNewestVersion);
     received.push_back(std::to_string(hello.from.value) + "/" +
                        std::to_string(static_cast<int>(hello.lane)) + ":" +
                        std::string(payload.view()));

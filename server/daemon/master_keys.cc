@@ -94,8 +94,7 @@ constexpr KeyInfo kMasterRows[] = {
     Alias("namespace.memory", kMemoryKey),
     {"namespace.retry-cache.bytes",
      "256m",
-     "size limit of the retry cache, only until the upgrade to a release with snapshots is "
-     "finalized; identical on all masters",
+     "has no effect: the retry cache has no size limit; identical on all masters",
      {1 << 20, kAnyNumber, kBytesUnit},
      kCompared},
     {"namespace.inotify.bytes",

@@ -73,7 +73,9 @@ TEST_F(BucketTest, LargeBlocksAndFaults) {
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("more"), absl::OkStatus());
   ASSERT_EQ(writing.Finish(), absl::OkStatus());
-  EXPECT_TRUE(std::string_view(Stored(&block)).substr(0, data.size() + 4) == data + "more");
+  const std::string extent = Stored(&block);
+  EXPECT_TRUE(extent.starts_with(data.substr(block.object.start) + "more"));
+  EXPECT_TRUE(Read(block, 0, data.size() + 4) == data + "more");
 }
 
 TEST_F(BucketTest, TheCacheHidesNeitherCorruptionNorItsRepair) {

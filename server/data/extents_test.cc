@@ -15,7 +15,7 @@
 #include "server/data/testing/staged_writes.h"
 #include "server/data/testing/test_server.h"
 
-// A data server in a cluster that follows ns::kExtentRules.
+// A data server stores what an append adds as an extent.
 namespace jfs::data_server {
 namespace {
 
@@ -26,7 +26,6 @@ using transfer::WriteStage;
 class ExtentsTest : public testing::Test {
  protected:
   void SetUp() override {
-    server_.masters().Finalize();
     ASSERT_EQ(server_.Serve(), absl::OkStatus());
     block_ = server_.NewBlock();
   }

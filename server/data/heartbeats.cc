@@ -6,7 +6,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "core/ns/api/feature_level.h"
+#include "core/ns/api/cluster_version.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/translate.h"
 #include "os/version.h"
@@ -144,7 +144,7 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   ::jfs::jindo::ReportDataServerRequestProto in;
   net::jindo::FillHeartbeat(server, &in);
   in.set_version(os::FullVersion());
-  in.set_featurelevel(ns::kKnownFeatureLevel);
+  in.set_featurelevel(ns::kNewestVersion);
   {
     const std::lock_guard lock(mutex_);
     for (const std::string& id : predecessors_) in.add_predecessors(id);

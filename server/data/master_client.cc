@@ -65,10 +65,11 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   if (message.ParseFromString(result.response)) {
     response = blocks::DecodeMasterResponse(message.encoded());
   }
-  if (!response.has_value() || !response->cluster_mode.has_value()) {
+  if (!response.has_value()) {
     return absl::UnavailableError(
         Concat("a master has answered ", method,
-               " in another format. Upgrade whichever is older: the masters, or this data server"));
+               " in another format. Upgrade whichever is older: the masters, or this data server. "
+               "Masters of release 0.4.0 must have finalized their own upgrade"));
   }
   return *std::move(response);
 }

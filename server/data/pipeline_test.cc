@@ -130,6 +130,7 @@ TEST_F(PipelineTest, WithoutTheSecondServerTheWriterGoesOn) {
   rest.max_bytes = 800;
   BlockWriting alone(first_.data_port(), rest);
   ASSERT_EQ(alone.Begin(), absl::OkStatus());
+  first_.masters().UpdatePipeline(block.id, block.generation_stamp, first_.id());
   ASSERT_EQ(alone.Write(data.substr(700)), absl::OkStatus());
   ASSERT_EQ(alone.Finish(), absl::OkStatus());
   EXPECT_EQ(StoredAt(&first_, block), data);

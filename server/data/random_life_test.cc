@@ -69,6 +69,8 @@ class Life {
     }
     writing_ = std::make_unique<BlockWriting>(server_->data_port(), request);
     ASSERT_EQ(writing_->Begin(), absl::OkStatus()) << acked_ << " to " << data_.size();
+    if (stage == WriteStage::kStreamingRecovery || stage == WriteStage::kCloseRecovery)
+      server_->masters().UpdatePipeline(block_.id, block_.generation_stamp, server_->id());
     block_.open = true;
     begun_ = true;
   }

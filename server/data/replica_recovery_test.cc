@@ -116,7 +116,7 @@ TEST_F(ReplicaRecoveryTest, ACorruptReplicaDoesNotReplaceAGoodOne) {
 // A recovery has closed the file without this server.
 TEST_F(ReplicaRecoveryTest, ALateReplicaGoesToLostAndFound) {
   const ClientBlock late = Leave("acknowledged"), deleted = Leave("deleted"), open = Leave("open");
-  server_.Stop();
+  server_.Kill();
   server_.masters().SetBlock(
       {.file_id = late.file_id, .block = {.id = late.id}, .forced_stamp = late.generation_stamp});
   server_.masters().SetBlock({.block = {.id = deleted.id}});
@@ -157,12 +157,13 @@ TEST_F(ReplicaRecoveryTest, TriesAgainUntilTheMastersAgree) {
   EXPECT_EQ(Recovered(block), "some bytes");
 }
 
-// An append begins with a copy of the stored block. If that fails, the copy has fewer bytes than
-// the file. It must never replace the stored block.
+// An append to a block that was cut by more than half begins with a copy of the rest. If that
+// fails, the copy has fewer bytes than the file. It must never replace the stored block.
 TEST_F(ReplicaRecoveryTest, AnIncompleteCopyIsNotTheBlock) {
-  const std::string data = RandomBytes(3 << 20, 1);
+  const std::string data = RandomBytes(7 << 20, 1);
   ClientBlock block = server_.NewBlock();
   server_.StoreElsewhere(data, &block);
+  block.bytes = 3 << 20;
   const std::string path = server_.ObjectPath(block.id, block.object.volume, block.object.stamp);
   FlipByte(path, 5 << 19);
   server_.Reopen(&block);

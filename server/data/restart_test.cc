@@ -72,6 +72,7 @@ TEST_F(RestartTest, WritersAreToldAndGoOn) {
   RaiseStamp(&block, &request);
   BlockWriting second(server_.data_port(), request);
   ASSERT_EQ(second.Begin(), absl::OkStatus());
+  server_.masters().UpdatePipeline(block.id, block.generation_stamp, server_.id());
   ASSERT_EQ(second.Write(data.substr(700)), absl::OkStatus());
   ASSERT_EQ(second.Finish(), absl::OkStatus());
   EXPECT_TRUE(Stored(block) == data);
@@ -98,7 +99,7 @@ TEST_F(RestartTest, GoesOnWithTheDirectoryOfAnEarlierBuild) {
   const std::string id = server_.id();
   ClientBlock block = server_.NewBlock();
   Leave(&block, "some");
-  server_.Stop();
+  server_.Kill();
   ASSERT_TRUE(std::filesystem::remove(server_.staging_path() + "/cluster-id"));
   std::filesystem::remove(server_.staging_path() + "/scrub-progress");
   std::vector<ns::VolumeInfo> volumes = server_.masters().volumes();

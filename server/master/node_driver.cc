@@ -219,10 +219,8 @@ void NodeDriver::OnForwarding(NodeId from, std::string_view bytes) {
 }
 
 NodeId NodeDriver::ForwardingTarget() const {
-  // Until the upgrade is finalized, the leader may not know the payload.
-  const bool known = state() != nullptr && state()->limits().rules >= ns::kExtentRules;
   const NodeId leader = node_->leader();
-  if (!known || peers_ == nullptr || !peers_->Hears(leader)) return {};
+  if (state() == nullptr || peers_ == nullptr || !peers_->Hears(leader)) return {};
   return stalls_.AllowsForwarding(leader, net::EventLoop::Now()) ? leader : NodeId{};
 }
 
@@ -382,7 +380,7 @@ protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
     local.used = sums->bytes;
     local.capacity = sums->bytes;
     local.safe_mode = InSafeMode(*state(), ns);
-    local.finalized = state()->limits().rules >= ns::kNewestRules;
+    local.finalized = state()->cluster_version() == ns::kNewestVersion;
     const ns::Namespace::FaultCounts faults = node_->state()->block_faults();
     local.missing_blocks = faults.missing;
     local.corrupt_blocks = faults.corrupt;

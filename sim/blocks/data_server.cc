@@ -415,10 +415,8 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
   if (answer.reply.code != ns::Code::kOk)
     return absl::FailedPreconditionError("the masters refuse");
   blocks::MasterResponse response = answer.manager->Respond(request, answer.reply, Now());
-  if (response.cluster_mode.has_value()) {
-    const bool fenced = response.cluster_mode->kind == ns::ClusterMode::Kind::kSuperseded;
-    fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
-  }
+  const bool fenced = response.cluster_mode.kind == ns::ClusterMode::Kind::kSuperseded;
+  fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
   return response;
 }
 

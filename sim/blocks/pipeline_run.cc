@@ -25,7 +25,6 @@ void RunPipelineTier(World* world, Probes* probes, const RunConfig& config) {
     auto made = std::make_unique<SoloMaster>(world, kv::MemoryStore::Map(), options);
     master = made.get();
     master->Apply(ns::CreateNamespace{config.node.namespaces.front()});
-    master->Apply(ns::FinalizeUpgrade{});
     master->Apply(ns::SetMirror{.on = false});  // no garbage is deleted until that is decided
     master->AllowFaults();
     return made;

@@ -10,6 +10,7 @@
 #include "core/base/hash.h"
 #include "core/base/overload.h"
 #include "core/node/startup/log_conversion.h"
+#include "core/node/startup/startup.h"
 #include "core/ots/exchange.h"
 #include "sim/disk/carry_out.h"
 #include "sim/model/text.h"
@@ -22,7 +23,7 @@
 namespace jfs::sim {
 namespace {
 
-constexpr uint64_t kReleasedFeatureLevel = ns::kOwnershipFeatureLevel;
+constexpr uint64_t kReleasedFeatureLevel = ns::kMigrationFeatureLevel;
 
 std::vector<NodeId> NodesOf(const RunConfig& config) {
   std::vector<NodeId> nodes;
@@ -249,6 +250,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     // Known by their words alone; a probe that has stayed at zero shows that the words changed.
     if (absl::StartsWith(event.text, "truncated a torn write")) probes_->Hit(Probe::kTornTails);
     if (absl::StrContains(event.text, "is ahead of")) probes_->Hit(Probe::kStateAheadOfLog);
+    if (absl::StartsWith(event.text, node::kOldLog)) probes_->Hit(Probe::kOldEntriesSkipped);
   }
   Process& stepped = process(node);
   painter_.SeeStep(node, stepped.run(), status.raft);
@@ -262,7 +264,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
                             journal_ ? raft::LogIndex() : status.raft.membership.as_of);
   if (std::exchange(standings_[node.value - 1], standing) != standing) {
     if (on_turning_point_) on_turning_point_(node);
-    if (journal_ == nullptr && !mixed()) CheckMembers(node, status);
+    if (journal_ == nullptr) CheckMembers(node, status);
   }
   if (journal_ != nullptr) {
     if (!output.fatal.ok()) return;
@@ -320,8 +322,8 @@ void Cluster::SeeFence(const mirror::Fence& fence) {
 void Cluster::SeeCommitted() {
   for (; committed_seen_ < history_.last(); ++committed_seen_) {
     const CommittedHistory::Entry& entry = history_.at(committed_seen_ + 1);
-    // Masters without Raft do not hear each other's clocks, and neither did the last release.
-    if (!entry.commands.empty() && journal_ == nullptr && !mixed()) {
+    // Masters without Raft do not hear each other's clocks.
+    if (!entry.commands.empty() && journal_ == nullptr) {
       clocks_.Committed(committed_seen_ + 1, entry.wall, world_->now());
       clocks_.Elapsed(entry.term.value, entry.elapsed_millis, world_->now());
     }
@@ -377,7 +379,7 @@ void Cluster::Arrive(NodeId to, Call call, ns::Position seen, std::optional<Deci
     if (seen != ns::Position{}) followers_.Arrived(to, target.run(), handle, request, seen);
   }
   // The connection breaks while the command waits. Its answer still shows whether it may happen.
-  if (command != nullptr && decision && !mixed() &&
+  if (command != nullptr && decision &&
       world_->Fault(FaultKind::kNetDrop, DecisionKey(*decision).Add(7), config_.network.drop,
                     to.value)) {
     const Duration delay =
@@ -635,10 +637,16 @@ void Cluster::OperatorEmptiesDisk(NodeId node, const absl::Status& verdict) {
 }
 
 // A master that was away does not hold the others back. It may then be too old when it returns.
+// Or it was upgraded too early, with a state from before the last release.
 bool Cluster::OperatorUpgrades(NodeId node, const absl::Status& verdict) {
-  const bool asks = absl::StrContains(verdict.message(), "upgrade this master") ||
-                    absl::StrContains(verdict.message(), "start the newer version again");
-  if (!asks || !mixed() || !IsUpgradeFinal()) return false;
+  if (!mixed()) return false;
+  const auto says = [&](const char* text) { return absl::StrContains(verdict.message(), text); };
+  if (says(ns::kUpgradeAdvice) && history_.last_old_entry() != 0 && !IsUpgradeFinal()) {
+    process(node).Install(config_.options.released);
+    return true;
+  }
+  if (!says("upgrade this master") && !says("start the newer version again")) return false;
+  if (!IsUpgradeFinal()) return false;
   process(node).Install(&MakeCurrentMaster);
   return true;
 }
@@ -656,6 +664,7 @@ log::RecoveredLog Cluster::LogOf(NodeId node) const {
 
 bool Cluster::BeginAgainWith(NodeId left) {
   const uint64_t last = history_.last();
+  if (history_.at(last).state_hash == 0) return false;  // not even a cluster version to go on with
   const raft::EntryId committed = {.index = raft::LogIndex(last), .term = history_.at(last).term};
   if (!Holds(LogOf(left), process(left).state().DurablePosition(), committed)) return false;
   for (const NodeId node : nodes_) {
@@ -706,9 +715,8 @@ void Cluster::CheckMembers(NodeId node, const node::NodeStatus& status) const {
 // Crashes at random times would hardly ever follow one of these.
 void Cluster::CheckDirectoryChanges(NodeId node, const node::Output& output) const {
   for (const log::DiskRequest& request : output.disk) {
-    if (destroyed_ || mixed() ||
-        !(std::holds_alternative<log::RenameFile>(request.action) ||
-          std::holds_alternative<log::RemoveFile>(request.action))) {
+    if (destroyed_ || !(std::holds_alternative<log::RenameFile>(request.action) ||
+                        std::holds_alternative<log::RemoveFile>(request.action))) {
       continue;
     }
     VirtualDisk::Files files = process(node).disk().DurableFiles();

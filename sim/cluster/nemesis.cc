@@ -340,7 +340,12 @@ void Nemesis::Destroy(NodeId node) {
       process.CopyDisks();
     }
   }
-  if (Strikes(FaultKind::kDiskLost, who, seldom)) {
+  // Only for a short time can a loss confront today's code with entries that it must not apply.
+  const uint64_t old = cluster_->history().last_old_entry();
+  const bool has_old_entries = old != 0 && process.running() &&
+                               process.master().current() != nullptr &&
+                               process.status().raft.first_index.value <= old;
+  if (Strikes(FaultKind::kDiskLost, who, has_old_entries ? Ratio{1, 4} : seldom)) {
     const uint64_t drawn =
         world_->Between(Stream::kNemesis, DecisionKey::Of(round_, who, 12), 0, 2);
     const DisksLost lost = std::array{DisksLost::kBoth, DisksLost::kLog, DisksLost::kState}[drawn];

@@ -85,7 +85,6 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node.subtree_rows_per_step = static_cast<uint32_t>(swarm.OneOf(353, {1, 1, 4, 256}));
   node.directory_cache_size = swarm.OneOf(390, {1, 2, 3, 6});
   node.file_leases.release_files = swarm.OneOf(350, {1, 3, 500});
-  node.limits.rules = swarm.OneOf(351, {ns::kExactRules, ns::kNewestRules, ns::kNewestRules});
 }
 
 }  // namespace
@@ -218,13 +217,17 @@ void MakeLimitsSmall(node::Config& node) {
   node.mirror.load_limits.page_rows = node.mirror.upload_limits.apply_rows = 2;
 }
 
-// Leaves out what the last release, or its adapter, does not have.
+// Leaves out what the adapter of the last release does not convert.
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
-  config.node.limits.rules = std::min(config.node.limits.rules, ns::kExactRules);
   config.data_servers = 0;
   config.tokens = config.snapshots = false;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
+  // A master with an empty disk then gets the first entries of the log, which may be too old.
+  if (swarm.Between(351, 0, 2) == 0) {
+    config.node.raft.trailing_bytes = 4 << 20;
+    if (config.options.allowed.Has(FaultKind::kDiskLost)) config.faults.Add(FaultKind::kDiskLost);
+  }
   // It ends the way back.
   config.clients_finalize = swarm.Between(352, 0, 3) == 0;
   for (const FaultKind fault :

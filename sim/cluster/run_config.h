@@ -132,8 +132,8 @@ struct RunConfig {
   // An operator begins one backfill at this time. 0: never.
   Duration backfill_after = 0;
   bool clients_begin_backfills = true;
-  bool clients_finalize = true;  // the upgrade
-  bool search_history = false;   // small histories are also checked by search
+  bool clients_finalize = false;  // the upgrade
+  bool search_history = false;    // small histories are also checked by search
 
   // The safety phase lasts at least this long. It goes on until this many operations are
   // acknowledged, up to the longest time.

@@ -11,7 +11,7 @@ namespace jfs::sim {
 
 // An operator who upgrades the masters one by one, takes them back one by one, and so on. Unlike a
 // careful one, he does not wait until the cluster is well, and does not leave the leader for last.
-// He goes back only while the cluster uses nothing that the last release lacks.
+// He goes back only until the upgrade is finalized.
 class Upgrader {
  public:
   Upgrader(World* world, Probes* probes, Cluster* cluster)
@@ -26,6 +26,8 @@ class Upgrader {
  private:
   void ScheduleNext();
   void ChangeNext();
+  // Returns whether the durable state is past the entries from before the last release.
+  bool SaveFinalizedState(Process& process);
 
   World* world_;
   Probes* probes_;

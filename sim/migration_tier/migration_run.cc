@@ -27,7 +27,6 @@ class MigrationRun {
 
   void Go() {
     masters_.emplace(bugs_, dice_.Between(1, 20));
-    Apply(ns::SetLimits{.rules = ns::kNewestRules});
     Apply(ns::SetMirror{.on = true});
     Apply(ns::CreateNamespace{"test"});
     Apply(ns::OpenVolume{"file:///store", std::string(16, 'v'), 1});

@@ -112,8 +112,7 @@ void ReferenceNamespace::Execution::Put(const Names& names, const Tree& node) {
   changed_ = true;
   const Names above = ParentOf(names);
   const Tree parent = Find(root(), above);
-  if (parent->mtime == now_ || (state_.limits.rules >= ns::kExactRules && parent->mtime > now_))
-    return;
+  if (parent->mtime >= now_) return;
   auto touched = std::make_shared<Node>(*parent);
   touched->mtime = now_;
   root() = Replace(root(), above, std::move(touched));

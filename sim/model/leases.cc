@@ -124,7 +124,7 @@ ReferenceNamespace::Execution::OpenFile ReferenceNamespace::Execution::FindOpen(
       found.node = Find(root(), found.names);
       const bool writes = found.node->open && found.node->holder == holder && holder != kMaster;
       try {
-        if (!writes && state_.limits.rules >= ns::kIsolationRules) {
+        if (!writes) {
           CheckTraverse(Walk(root(), found.names), caller_, Purpose::kOther);
         }
       } catch (const Refusal&) {

@@ -69,8 +69,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
     }
     outcomes.push_back(Execute(command));
     const std::optional<Refusal>& refusal = outcomes.back().refusal;
-    const bool postponed = refusal.has_value() && refusal->exception == SafeMode("").exception &&
-                           state_.limits.rules >= ns::kIsolationRules;
+    const bool postponed = refusal.has_value() && refusal->exception == SafeMode("").exception;
     if (command.call.remembered() && !postponed && (!refusal || refusal->remembered)) {
       remembered_[command.call] = {outcomes.back(), log_millis_, command.operation.index(),
                                    command.caller.user};

@@ -34,7 +34,6 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename& call) {
     inside.push_back(source.names.back());
     target = Walk(root(), inside);
   }
-  if (state_.limits.rules < ns::kExactRules) CheckTraverse(target, caller_, Purpose::kCreate);
   CheckRemoval(source, caller_);
   CheckTraverse(target, caller_, Purpose::kCreate);
   CheckAncestor(target, caller_, kWrite);

@@ -62,7 +62,6 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::AllowSnapshots& ca
   CheckDirectory(walk);
   Node directory = *walk.last();
   if (directory.snapshottable == call.allow) return std::monostate{};
-  if (call.allow && state_.limits.rules < ns::kSnapshotRules) throw WithAnyMessage(Unsupported(""));
   if (call.allow && (SnapshottableOn(walk) != nullptr || HasSnapshottable(walk.last())))
     throw WithAnyMessage(SnapshotException("they would be nested"));
   CheckNoSnapshots(walk.last());

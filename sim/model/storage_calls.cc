@@ -115,8 +115,7 @@ bool ReferenceNamespace::Execution::IsFromLaterMoment(uint64_t stamp,
   const auto foreign = [&](uint64_t one) {
     return one < first || one >= state_.next.generation_stamp;
   };
-  return state_.limits.rules >= ns::kAuthorityRules && stamp > block.generation_stamp &&
-         foreign(stamp) && foreign(block.generation_stamp);
+  return stamp > block.generation_stamp && foreign(stamp) && foreign(block.generation_stamp);
 }
 
 void ReferenceNamespace::Execution::RefuseLate(ns::InodeId id, ns::BlockId block,

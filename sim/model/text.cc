@@ -328,7 +328,7 @@ struct OperationText {
                         " items=", c.max_directory_items, " blocks=", c.max_blocks_per_file,
                         " block_size=", c.min_block_size, " least_replication=", c.min_replication,
                         " most_replication=", c.max_replication,
-                        " access_precision=", c.access_time_precision_millis, " rules=", c.rules);
+                        " access_precision=", c.access_time_precision_millis);
   }
 };
 

@@ -241,9 +241,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetLimits& call) {
   return std::monostate{};
 }
 
-ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade& call) {
+ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade&) {
   CheckSuperuser(caller_, "finalizeUpgrade");
-  state_.limits.rules = std::max(state_.limits.rules, call.rules);
   return std::monostate{};
 }
 

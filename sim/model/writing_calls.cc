@@ -176,7 +176,6 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::AbandonBlock& call
 }
 
 uint64_t ReferenceNamespace::Execution::SettledBytes(const Node& file) const {
-  if (state_.limits.rules < ns::kAuthorityRules) return 0;
   const ns::Block& last = file.blocks.back();
   return std::min({last.bytes, last.object.bytes, file.truncate_last_to.value_or(last.bytes)});
 }

@@ -11,7 +11,6 @@ namespace jfs::sim::model {
 Walk ReferenceNamespace::Execution::ResolveZone(const std::string& path,
                                                 const std::string& operation) {
   CheckSuperuser(caller_, operation);
-  if (state_.limits.rules < ns::kZoneRules) throw WithAnyMessage(Unsupported(""));
   Walk walk = Resolve(path);
   if (walk.last() == nullptr) throw FileNotFound("cannot find " + walk.path());
   return walk;

@@ -62,9 +62,8 @@ ns::CommandBatch CallGenerator::Formation() {
   if (random_.Chance(1, 3)) limits_.max_replication = random_.Between(1, 4);
   if (random_.Chance(1, 2)) limits_.access_time_precision_millis = random_.Below(3'000);
   busy_with_contents_ = random_.Chance(1, 3);
-  limits_.rules = std::min(random_.Below(6), ns::kNewestRules);
-  if (ns::SitePolicy& site = limits_.site;
-      limits_.rules >= ns::kAuthorityRules && random_.Chance(1, 2)) {
+  const bool rare_features = random_.Below(6) >= 3;
+  if (ns::SitePolicy& site = limits_.site; rare_features && random_.Chance(1, 2)) {
     if (random_.Chance(1, 3)) site.max_xattrs = random_.Below(3);
     if (random_.Chance(1, 3)) site.max_xattr_bytes = random_.Between(1, 20);
     if (random_.Chance(1, 3)) site.max_objects = random_.Between(10, 60);
@@ -75,9 +74,8 @@ ns::CommandBatch CallGenerator::Formation() {
       if (random_.Chance(1, 2)) site.protected_directories.emplace_back(path);
     }
   }
-  with_snapshots_ = limits_.rules >= ns::kAuthorityRules && random_.Chance(2, 3);
+  with_snapshots_ = rare_features && random_.Chance(2, 3);
   if (with_snapshots_) {
-    limits_.rules = ns::kNewestRules;
     limits_.site.max_objects = 0;
     if (random_.Chance(1, 4)) limits_.max_snapshots = 3;
     if (random_.Chance(1, 3)) limits_.event_bytes = random_.Below(1000);
@@ -90,7 +88,7 @@ ns::CommandBatch CallGenerator::Formation() {
       batch.commands.push_back({ns, Superuser(), {}, ns::SetPermission{"/", 0777}});
     }
   }
-  with_zones_ = limits_.rules >= ns::kZoneRules && random_.Chance(1, 2);
+  with_zones_ = with_snapshots_ && random_.Chance(1, 2);
   return batch;
 }
 

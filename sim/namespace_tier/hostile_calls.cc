@@ -8,7 +8,6 @@
 #include "core/kv/memory_store.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/api/error_text.h"
-#include "core/ns/api/feature_level.h"
 #include "core/ns/recovery/fsck.h"
 #include "sim/model/text.h"
 #include "sim/namespace_tier/call_generator.h"
@@ -85,7 +84,6 @@ void TryHostileCommands(const model::Production& state, const ns::CommandBatch& 
     if (random->Chance(1, 10)) command.caller.user = "mallory";
     only_clients &= !command.caller.superuser && mix == 0;
     what += Concat(model::TextOf(command), "; ");
-    const uint64_t level = ns::FeatureLevelOf(command.operation);
     const uint64_t later = random->Chance(1, 10) ? uint64_t{30} * 24 * 3600 * 1000 : 0;
     kv::WriteBatch changes;
     std::vector<ns::Reply> replies;
@@ -94,8 +92,7 @@ void TryHostileCommands(const model::Production& state, const ns::CommandBatch& 
                     ns::EncodeCommandBatch(
                         {.wall = WallMillis(next.wall.value + later), .commands = {command}}),
                     &changes, &replies);
-    if (!applied.ok() || level > ns::kKnownFeatureLevel)
-      Violate("apply", what + applied.ToString());
+    if (!applied.ok()) Violate("apply", what + applied.ToString());
     (void)rows.Write(changes);
     if (replies[0].code != ns::Code::kOk) (void)ns::TextOf(replies[0].code, replies[0].arguments);
   }

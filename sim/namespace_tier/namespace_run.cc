@@ -395,7 +395,8 @@ class NamespaceRun {
       }
       return steady_.Read(read);
     });
-    if (model_.limits().rules >= ns::kSnapshotRules) CompareEvents();
+    // A mirror has no events, and only the claim begins a new lineage.
+    if (steady_.get().recovery().state == ns::RecoveryState::kNone) CompareEvents();
     const std::vector<std::string> findings = ns::Fsck(steady_.store()).value();
     if (!findings.empty()) Violate("fsck", findings.front());
     const std::string problem = Recount(steady_.store(), random_.Between(1, 50)).value();

@@ -17,7 +17,6 @@ Deployment::Deployment(World* world, Probes* probes, uint64_t number, uint64_t m
   options_.generation = options_.disk.generation = number;
   node::Config& config = options_.config;
   config.bugs = bugs;
-  config.limits.rules = ns::kNewestRules;
   config.raft.heartbeat_interval = 250 * kMillisecond;
   config.log.block_bytes = options_.disk.block_bytes;
   config.flush_after_log_bytes = config.log.segment_bytes = 64 << 10;

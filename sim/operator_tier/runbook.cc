@@ -147,8 +147,7 @@ Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& targe
   Deployment* const masters = AddMasters();
   kv::MemoryStore rows;
   const auto recovery = *node::OfflineRecovery::Create(
-      {ForLoading(mirror->config, target, /*clone=*/false), {.rules = ns::kNewestRules}}, &rows,
-      world_->now());
+      {ForLoading(mirror->config, target, /*clone=*/false), {}}, &rows, world_->now());
   const auto answers = std::make_shared<std::vector<node::MirrorAnswered>>();
   for (; !recovery->finished(); Sleep(20 * kMillisecond)) {
     absl::StatusOr<node::Output> out =

@@ -95,6 +95,7 @@ void CommittedHistory::Observe(NodeId node, raft::Term in, const raft::Entry& en
   next.payload = entry.payload;
   Execute(next, entry);
   next.state_hash = namespace_->state_hash();
+  if (namespace_->cluster_version() < ns::kVersion040) last_old_entry_ = index;
   next.sequence = model_.sequence();
   next.version = model_.version();
   next.readable =
@@ -254,7 +255,8 @@ void CommittedHistory::CheckState(NodeId node, uint64_t index, uint64_t state_ha
     Violate("state-hash", absl::StrCat("node ", node.value, " has applied index ", index,
                                        ", which no node has committed"));
   }
-  if (at(index).state_hash != state_hash) {
+  // Only the last release can compute the state after an old entry.
+  if (index > last_old_entry_ && at(index).state_hash != state_hash) {
     Violate("state-hash",
             absl::StrCat("node ", node.value, " at index ", index, " hashes to ", state_hash,
                          ", the same entries give ", at(index).state_hash));

@@ -70,6 +70,8 @@ class CommittedHistory {
   // Checks the state of `node`, which has applied everything up to `index` and hashes to
   // `state_hash`.
   void CheckState(NodeId node, uint64_t index, uint64_t state_hash) const;
+  // Returns the last index at which the cluster was older than ns::kVersion040, or 0.
+  uint64_t last_old_entry() const { return last_old_entry_; }
 
   // Returns the reference model's answer as of `index`.
   model::Outcome Read(uint64_t index, const ns::ReadRequest& request) const;
@@ -119,6 +121,7 @@ class CommittedHistory {
   raft::Configuration configuration_;
   kv::MemoryStore store_;
   std::unique_ptr<ns::Namespace> namespace_;
+  uint64_t last_old_entry_ = 0;
   model::ReferenceNamespace model_;
   const CommittedHistory* lost_ = nullptr;
   Watcher watcher_;

@@ -71,10 +71,7 @@ void RaftOracle::AfterStep(Micros now, Micros local, NodeId node, uint64_t run,
   probes_->Hit(Probe::kSnapshotInstalls, status.snapshots_installed - seen.snapshots_installed);
   probes_->Hit(Probe::kSnapshotsSent, status.snapshots_sent - seen.snapshots_sent);
   const bool still_leads = seen.role == raft::Role::kLeader && raft.role == raft::Role::kLeader;
-  // The last release was more wasteful with snapshots.
-  const bool current = master.current() != nullptr;
-  if (current && keeps_log_ && still_leads &&
-      status.snapshots_installed == seen.snapshots_installed) {
+  if (keeps_log_ && still_leads && status.snapshots_installed == seen.snapshots_installed) {
     CheckLogKept(local, node, raft, seen);
   }
   seen.first_index = raft.first_index;
@@ -96,7 +93,7 @@ void RaftOracle::AfterStep(Micros now, Micros local, NodeId node, uint64_t run,
     seen.later_at = now;
     seen.later_applied = seen.applied;
   }
-  if (current) CheckSnapshots(now, node, raft, &seen);
+  CheckSnapshots(now, node, raft, &seen);
 }
 
 void RaftOracle::CheckSnapshots(Micros now, NodeId leader, const raft::Status& status, Seen* seen) {

@@ -23,11 +23,6 @@ ns::Value WithLocations(ns::Value value, const Change& change) {
   return value;
 }
 
-// The last release does not put the replication into the locations of a file.
-ns::Value WithoutReplication(ns::Value value) {
-  return WithLocations(std::move(value), [](ns::BlockLocations& file) { file.replication = 0; });
-}
-
 // Leaves out what depends on the progress of uploads and clean-ups for snapshots. The model does
 // not know it, and other oracles check it.
 ns::Value WithoutProgress(ns::Value value) {
@@ -55,8 +50,7 @@ bool SameAnswer(const ns::Reply& reply, const model::Outcome& expected) {
   if (reply.code == ns::Code::kOk) {
     return !expected.refusal.has_value() &&
            (reply.value == expected.value ||
-            WithoutProgress(reply.value) == WithoutProgress(expected.value) ||
-            reply.value == WithoutReplication(expected.value));
+            WithoutProgress(reply.value) == WithoutProgress(expected.value));
   }
   if (!expected.refusal.has_value()) return false;
   const ns::ErrorText error = ns::TextOf(reply.code, reply.arguments);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 
@@ -11,13 +12,17 @@
 namespace jfs::sim {
 namespace {
 
-constexpr uint8_t kLastReleasedOperation = 57;
+constexpr uint8_t kLastReleasedOperation = 75;
 // After this time, a leader may take a silent master for gone.
 constexpr Duration kSilence = 50 * kSecond;
 
 }  // namespace
 
 bool IsNewerThanRelease(const ns::Command& command) {
+  if (const auto* finalize = std::get_if<ns::FinalizeUpgrade>(&command.operation))
+    return finalize->version > ns::kVersion040;
+  if (const auto* limits = std::get_if<ns::SetLimits>(&command.operation))
+    return limits->version > ns::kVersion040;
   return ns::OperationNumber(command.operation) > kLastReleasedOperation;
 }
 
@@ -40,6 +45,7 @@ void UpgradeOracle::Delivered(Micros now, NodeId node, uint64_t run, NodeId from
 void UpgradeOracle::AfterStep(Micros now, NodeId node, uint64_t run, const Master& master) {
   const raft::Status& status = master.status().raft;
   Seen& seen = SeenOf(node, run);
+  if (master.current() != nullptr) CheckOldEntries(node, master.status(), &seen);
   std::map<NodeId, Micros> old = std::exchange(seen.known_old, seen.old);
   std::erase_if(old, [now](const auto& one) { return now > one.second + kSilence; });
   const raft::LogIndex before = std::exchange(seen.last_index, status.last_index);
@@ -53,6 +59,19 @@ void UpgradeOracle::AfterStep(Micros now, NodeId node, uint64_t run, const Maste
     Violate("upgrade", absl::StrCat("node ", node.value, " proposes entry ", index.value,
                                     ", which the last release cannot apply, and knows that node ",
                                     old.begin()->first.value, " runs that release"));
+  }
+}
+
+void UpgradeOracle::CheckOldEntries(NodeId node, const node::NodeStatus& status, Seen* seen) const {
+  if (status.phase != node::Phase::kRunning) return;
+  const uint64_t old = history_->last_old_entry();
+  if (status.state_hash == 0) {
+    seen->began_empty = true;
+  } else if (old != 0 && (status.raft.applied.value <= old ||
+                          (seen->began_empty && status.snapshots_installed == 0))) {
+    Violate("upgrade",
+            absl::StrCat("node ", node.value, " runs with a state that it has from entry ", old,
+                         ", which is older than the last release"));
   }
 }
 

@@ -17,7 +17,8 @@ namespace jfs::sim {
 bool IsNewerThanRelease(const ns::Command& command);
 
 // A leader must not be the first to use something new while it hears a master of the last release.
-// That master could not apply it, and would end. Violations are thrown.
+// That master could not apply it, and would end. And today's code must not apply entries from
+// before that release. Violations are thrown.
 class UpgradeOracle {
  public:
   explicit UpgradeOracle(const CommittedHistory* history) : history_(history) {}
@@ -37,8 +38,10 @@ class UpgradeOracle {
     // the payload.
     std::map<NodeId, Micros> known_old;
     bool leads = false;
+    bool began_empty = false;  // this run has had an empty state
   };
   Seen& SeenOf(NodeId node, uint64_t run);
+  void CheckOldEntries(NodeId node, const node::NodeStatus& status, Seen* seen) const;
 
   const CommittedHistory* history_;
   std::map<NodeId, Seen> seen_;

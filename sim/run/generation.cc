@@ -52,10 +52,9 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
   };
   int client = 0;
   for (; client < config_.clients; ++client) {
-    add(client,
-        std::make_unique<Generator>(
-            world, client, config_.read_percent, mirror.upload && config.clients_begin_backfills,
-            config.clients_finalize && config.node.limits.rules < ns::kNewestRules));
+    add(client, std::make_unique<Generator>(world, client, config_.read_percent,
+                                            mirror.upload && config.clients_begin_backfills,
+                                            config.clients_finalize));
     if (config_.follower_reads && client % 2 == 1) clients_.back()->ReadFromFollowers();
   }
   if (history != nullptr) {

@@ -119,6 +119,11 @@ void StateDevice::Flush(const node::FlushState& job, Done done) {
         });
 }
 
+void StateDevice::WriteOut() {
+  store_->MarkFlushed(store_->written());
+  durable_ = PositionOf(store_->intact());
+}
+
 void StateDevice::Take(const node::TakeCheckpoint& job, Done done) {
   const absl::Status error =
       store_->rotten()

@@ -59,6 +59,8 @@ class StateDevice {
   kv::StateStore* Open();
   void Start(const node::Job& job, Done done);
 
+  // Makes everything durable at once, as a master does when it stops cleanly.
+  void WriteOut();
   // The process dies. The store goes back to some batch between the last completed flush and now.
   // Of the staged bytes, some first part survives.
   void Crash();

@@ -198,6 +198,7 @@ namespace jfs::sim {
   X(kEntriesToOld, "appends from today's version to the last release")  \
   X(kEntriesToNew, "appends from the last release to today's version")  \
   X(kTooOldRefused, "calls refused because a master is too old")        \
+  X(kOldEntriesSkipped, "snapshots requested instead of old entries")   \
   X(kSnapshotsAcross, "snapshot messages between the versions")         \
   X(kSlotsSwept, "slots deleted")                                       \
   X(kTablesSwept, "tables and manifests deleted")                       \

@@ -92,7 +92,6 @@ CostMeter::CostMeter() {
   const auto run = [this](ns::Operation operation, const ns::Caller& caller = ns::User("alice")) {
     CHECK(world_.Run(std::move(operation), caller).code == ns::Code::kOk);
   };
-  run(ns::SetLimits{.rules = ns::kNewestRules});
   run(ns::SetPermission{"/", 0777}, ns::Superuser());
   run(ns::Mkdirs{.path = "/s"}, ns::Superuser());
   run(ns::SetPermission{"/s", 01777}, ns::Superuser());

@@ -19,7 +19,6 @@ tests:
       - {series: 'jfs_write_seconds_bucket{le="2.048"}', values: 0+1000x30}
       - {series: 'jfs_write_seconds_bucket{le="+Inf"}', values: 0+1000x30}
       - {series: 'jfs_disk_low', values: 0x30}
-      - {series: 'jfs_retry_cache_evicted_age_milliseconds', values: 0x30}
       - {series: 'jfs_fs_snapshot_schedule_overdue_seconds', values: 1x30}
       - {series: 'jfs_fs_snapshot_unstored_files', values: 0x20 3 0x9}
       - {series: 'jfs_data_servers_known', values: 1x30}
@@ -62,7 +61,6 @@ tests:
       - {series: 'jfs_write_seconds_bucket{le="2.048"}', values: 0+1000x30}
       - {series: 'jfs_write_seconds_bucket{le="+Inf"}', values: 0+1000x30}
       - {series: 'jfs_disk_low', values: 1x30}
-      - {series: 'jfs_retry_cache_evicted_age_milliseconds', values: 1000x30}
       - {series: 'jfs_fs_snapshot_schedule_overdue_seconds', values: 0+60x30}
       - {series: 'jfs_fs_snapshot_unstored_files', values: 1x30}
       - {series: 'jfs_data_servers_known', values: 1x30}
@@ -91,7 +89,7 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{value: 30}]
+        exp_samples: [{value: 29}]
   - name: no leader
     interval: 1m
     input_series:

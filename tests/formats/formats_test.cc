@@ -116,8 +116,9 @@ const DeadObjects kDead = {{{{1, 2, 3}, kPlain}}, {4, 5, 6}, true, true, 7, 8};
 const UsedObjects kUsed = {{{1, 5, 16400, kPlain}}, "next", {9}, {8}};
 const BlockFaults kFaults = {{{2, 16400, "/f", kStored, BlockFault::kIncomplete}}, 7};
 
-SetLimits LimitsWith(uint64_t rules, SitePolicy site = {}) {
-  return {101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 111, rules, std::move(site), 112, 113};
+SetLimits LimitsWith(uint64_t version, SitePolicy site = {}) {
+  return {101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 111, version, std::move(site),
+          112, 113};
 }
 
 BeginRecovery RecoveryWith(std::string slot) {
@@ -178,6 +179,7 @@ std::vector<std::pair<std::string, Operation>> Operations() {
   add("SetLimits.6", LimitsWith(4, kSite));
   add("SetLimits.7", LimitsWith(5, kSite));
   add("SetLimits.8", LimitsWith(6, kSite));
+  add("SetLimits.9", LimitsWith(19, kSite));
   add("Append", Append{"/f", "client", true, 9});
   add("Append.2", Append{"/f", "client", true, 9, "a,b"});
   add("AbandonBlock", AbandonBlock{kBlock, "/f", "client", 16400});
@@ -240,6 +242,7 @@ std::vector<std::pair<std::string, Operation>> Operations() {
   add("FinalizeUpgrade.3", FinalizeUpgrade{4});
   add("FinalizeUpgrade.4", FinalizeUpgrade{5});
   add("FinalizeUpgrade.5", FinalizeUpgrade{6});
+  add("FinalizeUpgrade.6", FinalizeUpgrade{19});
   add("SetStoragePolicy", SetStoragePolicy{"/f", kPolicy});
   add("SetFencingToken", SetFencingToken{{6, 7}});
   add("Supersede", Supersede{3, true});
@@ -660,7 +663,7 @@ TEST(FormatsTest, CallsOfDataServers) {
       kFaults,
       Captures{{kCapture}, "next"}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
-  const ClusterMode mode = {ClusterMode::Kind::kSafeMode, 4, 1010, true, true, true, true, true};
+  const ClusterMode mode = {ClusterMode::Kind::kSafeMode, 4, 1010, true, true};
   for (const MasterResponse::Value& value : values) {
     samples.push_back({absl::StrCat("response.", value.index()),
                        blocks::EncodeMasterResponse({{300}, value, mode, 1009, {200}}),

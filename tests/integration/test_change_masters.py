@@ -1,16 +1,13 @@
 """Adds, removes and replaces masters as docs/operating/changing-masters.md describes.
 
-  --old DIR  the programs of a release that cannot change its masters, which must be refused
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
 import os
 import re
 import shutil
-import signal
 import socket
 import subprocess
-from pathlib import Path
 
 import pytest
 from harness import JVM, ROOT, class_path, run, spawn, wait_for
@@ -321,23 +318,3 @@ def test_certificates_and_kerberos(check, work, pool, kdc):
     pool.jindo("jfs", "-abortMasterChange").must()
     pool.change("bc", "a")
     check.succeeds("the new masters serve", pool.jindo("fs", "-mkdir", "/a"))
-
-
-def test_older_release(check, option, pool):
-    if not option("old"):
-        pytest.skip("needs --old")
-    pool.form("abc")
-    pool.allow_changes()
-    pool.configure("c", *pool.lists("abc"), "namespace.backend.raft.hostname=@HOST@")
-    pool.start_data_server("abc", Path(option("old")))
-    check.prints("an older data server", "the data server on localhost runs an older", pool.jindo("jfs", "-addMaster", pool.peers("d")))
-    pool.daemons["data"].process.send(signal.SIGTERM)
-    pool.daemons["data"].child.wait(60)
-    pool.kill("c")
-    wait_for("the leader to miss c", lambda: "does not answer" in pool.jindo("jfs", "-listMasters").out, 60)
-    pool.start("c", programs=Path(option("old")))
-    wait_for("c", lambda: pool.jindo("jfs", "-listMasters").out.count("is up to date") == 2, 60)
-    pool.start_new("d")
-    check.prints("an older follower", "master 3 runs an older release", pool.jindo("jfs", "-addMaster", pool.peers("d")))
-    wait_for("c to lead", lambda: pool.jindo("jfs", "-transferLeadership", pool.peers("c")).ok, 60)
-    check.prints("an older leader", "the leader runs an older release", pool.jindo("jfs", "-addMaster", pool.peers("d")))

@@ -330,8 +330,10 @@ TEST(JournalMasterTest, AnIdleStateLearnsWhatTheJournalHasAndThenRests) {
   JournalCluster cluster(1);
   const uint64_t sequence = cluster.Call(ns::Mkdirs{.path = "/a"}).position.sequence();
   cluster.Run(10 * kSecond);
+  EXPECT_GE(cluster.node(0).state()->mirror().record.mirrored, sequence);
+  // Log time goes on until the event of that call has expired.
+  cluster.Run(cluster.node(0).state()->limits().retry_cache_millis * kMillisecond + 30 * kSecond);
   const ns::MirrorRecord record = cluster.node(0).state()->mirror().record;
-  EXPECT_GE(record.mirrored, sequence);
   cluster.Run(30 * kSecond);
   EXPECT_EQ(cluster.node(0).state()->mirror().record.last, record.last);
 }

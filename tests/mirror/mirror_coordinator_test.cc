@@ -40,8 +40,7 @@ class LoneLeader {
                                              .term = raft::Term(1),
                                              .cluster = ClusterId{77},
                                              .state = namespace_.get(),
-                                             .store = &store_,
-                                             .too_old_for_backfill = too_old};
+                                             .store = &store_};
     Output out;
     const absl::StatusOr<bool> decided = duty_.Step(context, &calls_, &out);
     EXPECT_TRUE(decided.ok()) << decided.status();
@@ -72,7 +71,6 @@ class LoneLeader {
 
   // Proposals are dropped, as during a transfer of leadership or with a full disk.
   bool drops_proposals = false;
-  NodeId too_old;
   std::vector<std::string> said;
 
  private:
@@ -131,21 +129,13 @@ TEST(MirrorCoordinator, ProgressThatWasDroppedIsReportedAgain) {
   EXPECT_EQ(leader.state().mirror().record.mirrored, 1u);
 }
 
-TEST(MirrorCoordinator, ABackfillWaitsForOldMasters) {
+TEST(MirrorCoordinator, AnOverflowOfTheOutboxBeginsABackfill) {
   mirror::VirtualService service;
   LoneLeader leader({.upload = true, .instance = "i", .endpoint = "http://e", .outbox_bytes = 1000},
                     &service);
-  leader.too_old = NodeId(2);
   leader.RunFor(5 * kSecond);
   // The outbox overflows in one step.
   for (int i = 0; i < 100; ++i) leader.MakeNamespace("n" + std::to_string(i));
-  leader.RunFor(60 * kSecond);
-  EXPECT_EQ(leader.state().mirror().record.state, ns::MirrorState::kStale);
-  EXPECT_EQ(std::count(leader.said.begin(), leader.said.end(),
-                       "mirror: the mirror is stale, and master 2 is too old for a backfill. "
-                       "Upgrade it"),
-            1);
-  leader.too_old = NodeId();
   leader.RunFor(60 * kSecond);
   EXPECT_NE(leader.state().mirror().record.begins, 0u);
 }

@@ -274,10 +274,6 @@ absl::Status Drainer::StoreOpenBlock(const MasterState& master_state, const ns::
     return absl::FailedPreconditionError(
         "its writer is gone: run hdfs debug recoverLease, or wait for the lease to expire");
   }
-  // Earlier builds do not let the writer of a stored block go on.
-  if (!master_state.cluster_mode.finalized)
-    return absl::FailedPreconditionError(
-        "an open block is stored only once the upgrade is finalized");
   JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context_, claim));
   const ns::StoreBlock call{block.file_id, block.id, block.generation_stamp, object};
   const absl::Status told =

@@ -161,10 +161,7 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
                                                                  block_.id + block_.bytes);
   if (!sync) return absl::OkStatus();
   absl::Status synced = WriteHeldBack();
-  // Earlier builds would not read a journal.
-  const bool journals = context_.masters->last_master_state().cluster_mode.extents;
-  if (synced.ok())
-    synced = claim_->files().Sync(&block_, journals ? context_.options.sync_journal_bytes : 0);
+  if (synced.ok()) synced = claim_->files().Sync(&block_, context_.options.sync_journal_bytes);
   if (!synced.ok()) return Fail(packet.sequence, AckStatus::kError, std::move(synced));
   claim_->Publish(block_);
   return synced;

@@ -54,9 +54,8 @@ absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
   if (block.local_bytes() == 0) return ns::Object();
   JFS_RETURN_IF_ERROR(Start(block));
   Footer footer = FooterOf(block, stamp_);
-  const ns::ClusterMode cluster_mode = context_.masters->last_master_state().cluster_mode;
-  if (cluster_mode.finalized) footer.generation_stamp = block.generation_stamp;
-  if (cluster_mode.extents) footer.file_tag = FileTagOf(block.file_id);
+  footer.generation_stamp = block.generation_stamp;
+  footer.file_tag = FileTagOf(block.file_id);
   std::string sums;
   const absl::Status stored = Complete(footer, &sums);
   upload_.reset();
@@ -69,7 +68,7 @@ absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
   JFS_RETURN_IF_ERROR(stored);
   context_.env->Count(Event::kBlockStored, 1);
   ns::Object object{volume_->number(), stamp_, block.bytes, block.crc32c, block.prefix.bytes};
-  if (cluster_mode.extents) DescribeSums(block.format, sums, &object);
+  DescribeSums(block.format, sums, &object);
   return object;
 }
 

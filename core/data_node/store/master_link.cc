@@ -27,10 +27,8 @@ MasterState MasterLink::last_master_state() {
 absl::StatusOr<MasterResponse> MasterLink::Call(MasterRequest::Call call,
                                                 MasterState* master_state) {
   JFS_ASSIGN_OR_RETURN(MasterResponse response, masters_->Call({cluster(), std::move(call)}));
-  if (!response.cluster_mode.has_value())
-    return absl::InternalError("a master has sent a legacy response");
   const MonitorLock lock(*monitor_);
-  last_master_state_ = {response.position, *response.cluster_mode, response.mirrored_stamp,
+  last_master_state_ = {response.position, response.cluster_mode, response.mirrored_stamp,
                         response.oldest_retained};
   if (master_state != nullptr) *master_state = last_master_state_;
   return response;
@@ -65,8 +63,6 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
 
 absl::StatusOr<ns::BlockState> MasterLink::FindExtent(ns::InodeId file, ns::BlockId block,
                                                       uint64_t stamp) {
-  // Earlier masters do not know the call.
-  if (!last_master_state().cluster_mode.snapshots) return FindBlock(file, block);
   return Ask<ns::BlockState>(ns::FindExtent{file, block, stamp});
 }
 

@@ -184,7 +184,7 @@ void Volume::Follow(const MasterState& master_state, const ns::VolumeList& list,
   ProbeWrites();
   // A copy of the masters would replace the cluster marker of its original.
   if (in_doubt) return;
-  // A recovery before kAuthorityRules has kept the branch. This tells the cluster before it.
+  // A recovery before release 0.4.0 has kept the branch. This tells the cluster before it.
   if (owners_.back().branch == self.branch && owners_.back() != self && status().writable) {
     (void)AddOwner(self);
   }

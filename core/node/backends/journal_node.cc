@@ -442,6 +442,7 @@ absl::Status JournalNode::Load(std::span<const mirror::CallEnded> ended) {
   if (done) batch.Delete(kLoadingKey);
   if (!batch.empty()) JFS_RETURN_IF_ERROR(store_->Write(batch));
   if (!done) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(ns::CheckSchema(*store_));
   replayer_->FinishLoading();
   loading_.reset();
   out_.events.push_back({Event::Severity::kInfo, "state loaded; now a follower"});

@@ -61,24 +61,17 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
     if (!peers_->time_confirmed()) return absl::OkStatus();
     // The limits are set before the first namespace is created or recovered.
     if (state().recovery().state == ns::RecoveryState::kNone &&
-        !(state().limits() == config_.limits)) {
-      if (set_limits_.Allow(step)) calls_->AddInternal(config_.limits);
+        (state().is_new() || WantedLimits() != state().limits())) {
+      if (set_limits_.Allow(step)) calls_->AddInternal(WantedLimits());
       return absl::OkStatus();
     }
   }
-  const NodeId too_old = peers_->FindTooOld(
-      step.now, config_.mirror.bucket ? ns::kBucketFeatureLevel : ns::kBackfillFeatureLevel,
-      state().feature_level());
-  const bool all_know_authority =
-      peers_->FindTooOld(step.now, ns::kAuthorityFeatureLevel, state().feature_level()) == NodeId{};
   const absl::StatusOr<bool> decided = mirror_->Step({.now = step.now,
                                                       .wall = step.wall,
                                                       .term = step.raft.term,
                                                       .cluster = cluster,
                                                       .state = &state(),
-                                                      .store = &applier_->rows(),
-                                                      .too_old_for_backfill = too_old,
-                                                      .all_know_authority = all_know_authority},
+                                                      .store = &applier_->rows()},
                                                      calls_, step.out);
   if (!decided.ok()) return Annotate("cannot read the state for the mirror", decided.status());
   if (!*decided) return absl::OkStatus();
@@ -96,19 +89,16 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
 }
 
 // As with NameNodes, the file of the master that leads counts.
-void LeaderTasks::UpdateLimits(const StepContext& step) {
-  if (state().limits() == config_.limits || !set_limits_.Allow(step)) return;
+ns::SetLimits LeaderTasks::WantedLimits() const {
   ns::SetLimits wanted = config_.limits;
-  wanted.rules = state().limits().rules;
-  if (wanted == state().limits()) return;
-  // Earlier, this could undo a FinalizeUpgrade that is in flight, or stop an older master.
-  if (wanted.rules == ns::kNewestRules) {
-    calls_->AddInternal(std::move(wanted));
-  } else if (!std::exchange(warned_of_limits_, true)) {
-    step.out->events.push_back({Event::Severity::kWarning,
-                                "changed limits, permission keys and protected directories take "
-                                "effect only when the upgrade is finalized"});
-  }
+  if (!state().is_new()) wanted.version = state().cluster_version();
+  return wanted;
+}
+
+void LeaderTasks::UpdateLimits(const StepContext& step) {
+  if (state().limits() == config_.limits) return;
+  ns::SetLimits wanted = WantedLimits();
+  if (wanted != state().limits() && set_limits_.Allow(step)) calls_->AddInternal(std::move(wanted));
 }
 
 // These disks may be a copy or a snapshot, which cannot be told from a restart. Its block ids come
@@ -118,7 +108,6 @@ void LeaderTasks::UpdateLimits(const StepContext& step) {
 // copies.
 void LeaderTasks::SkipStamps(const StepContext& step) {
   constexpr uint64_t kLeast = ns::ReserveStamps::kLeastGap, kMost = 1 << 20;
-  if (state().limits().rules < ns::kAuthorityRules) return;
   const bool elected = std::exchange(skipped_term_, step.raft.term) != step.raft.term;
   if (!elected && step.now < skipped_at_ + 10 * kSecond) return;
   skipped_at_ = step.now;
@@ -256,9 +245,7 @@ void LeaderTasks::ReleaseExpiredLeases(const StepContext& step) {
   if (step.now < leases.next_look()) return;
   // In safe mode no file is closed, but leases still age.
   using Release = FileLeases::Release;
-  const Release how = !IsLive(state())                                ? Release::kNone
-                      : state().limits().rules >= ns::kIsolationRules ? Release::kSlices
-                                                                      : Release::kWholeLeases;
+  const Release how = IsLive(state()) ? Release::kSlices : Release::kNone;
   for (ns::ReleaseLease& release : leases.Due(state().leases(), how, calls_->decided_through(),
                                               calls_->next_number(), step.now)) {
     step.out->events.push_back(
@@ -282,8 +269,7 @@ void LeaderTasks::UpdateAccessTime(const StepContext& step, const FileAccessed& 
     accessed_since_ = step.now;
   }
   if (!accessed_.insert(access.file).second) return;
-  if (!step.leads())
-    return peers_->SendIfSupported(step.raft.leader, Lane::kAppend, access, step.out);
+  if (!step.leads()) return peers_->SendIfKnown(step.raft.leader, Lane::kAppend, access, step.out);
   calls_->AddInternal(ns::SetAccessTime{access.path, access.file}, access.ns);
 }
 

@@ -67,6 +67,7 @@ class LeaderTasks {
   Micros FinishDeletesDue() const;
   FileLeases& LeasesOfTerm(const StepContext& step);
   void SkipStamps(const StepContext& step);
+  ns::SetLimits WantedLimits() const;
   void UpdateLimits(const StepContext& step);
   template <typename Op>
   absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns, Op* op);
@@ -83,7 +84,6 @@ class LeaderTasks {
   Micros last_stamp_, skipped_at_, idle_since_;
   ns::Position idle_at_;
   Throttle set_limits_, create_namespaces_;
-  bool warned_of_limits_ = false;
   Micros next_schedules_;
   uint64_t schedules_before_ = 0;  // the number of the call after the last RunSchedule
   Micros last_finish_deletes_;

@@ -68,7 +68,7 @@ TEST_F(LeaderTasksTest, OnlyTheLeaderDeclaresALeaseExpired) {
 TEST_F(LeaderTasksTest, AnAccessTimeIsProposedOnceOrForwarded) {
   for (int i = 0; i < 3; ++i) tasks_.UpdateAccessTime(step_, {1, 5, "/f"});
   EXPECT_EQ(Propose().commands.size(), 1u);
-  peers_.OnFeatureLevel(step_.now, NodeId(2), ns::kKnownFeatureLevel);
+  peers_.OnVersion(step_.now, NodeId(2), ns::kNewestVersion);
   tasks_.UpdateAccessTime(StepUnder(NodeId(2), &log_.out), {1, 6, "/g"});
   EXPECT_FALSE(log_.calls.waiting());
   EXPECT_EQ(SentOf<FileAccessed>(log_.out).at(0).path, "/g");

@@ -21,21 +21,20 @@ Lane LaneOf(const raft::Message& message) {
 void Peers::SetMembers(const raft::Membership& membership) {
   members_ = membership;
   alone_ = membership.voters() == std::vector{config_.raft.self};
-  std::erase_if(levels_, [&](const auto& peer) {
+  std::erase_if(versions_, [&](const auto& peer) {
     if (!membership.WasRemoved(peer.first)) return false;
     clocks_.Forget(peer.first);
     return true;
   });
 }
 
-void Peers::OnFeatureLevel(Micros now, NodeId from, uint64_t level) {
-  if (!members_.WasRemoved(from)) levels_[from] = {level, now};
+void Peers::OnVersion(Micros now, NodeId from, uint64_t version) {
+  if (!members_.WasRemoved(from)) versions_[from] = {version, now};
 }
 
-NodeId Peers::FindTooOld(Micros now, uint64_t needed, uint64_t reached) const {
-  if (needed <= std::max(reached, ns::kRecoveryFeatureLevel)) return {};
-  for (const auto& [peer, level] : levels_) {
-    if (level.known < needed && now < level.heard_at + kOldMasterTimeout) return peer;
+NodeId Peers::FindTooOld(Micros now, uint64_t needed) const {
+  for (const auto& [peer, version] : versions_) {
+    if (version.known < needed && now < version.heard_at + kOldMasterTimeout) return peer;
   }
   return {};
 }
@@ -65,7 +64,7 @@ void Peers::SendRaft(Micros now, const raft::Message& message, raft::LogIndex ap
   // A follower that gets no entries, because it waits for a snapshot, must learn that it is behind.
   const auto* heartbeat = std::get_if<raft::Heartbeat>(&message.body);
   if (heartbeat != nullptr && heartbeat->commit < applied) {
-    SendIfSupported(message.to, Lane::kControl, CommitReached{applied}, out);
+    SendIfKnown(message.to, Lane::kControl, CommitReached{applied}, out);
   }
   SendToPeer(message.to, message, out, LaneOf(message));
 }
@@ -81,13 +80,8 @@ void Peers::MaybeSendClock(Micros now, const raft::Message& before, Output* out)
   SendToPeer(before.to, ClockReading{own_wall_}, out, Lane::kControl);
 }
 
-void Peers::SendIfSupported(NodeId to, Lane lane, const PeerBody& body, Output* out) const {
-  const auto peer = levels_.find(to);
-  // An older master would log a warning for each of these payloads.
-  uint64_t needed = ns::kRecoveryFeatureLevel + 1;
-  if (std::holds_alternative<PositionReached>(body)) needed = ns::kIsolationFeatureLevel;
-  if (std::holds_alternative<SettingsReport>(body)) needed = ns::kAuthorityFeatureLevel;
-  if (peer != levels_.end() && peer->second.known >= needed) SendToPeer(to, body, out, lane);
+void Peers::SendIfKnown(NodeId to, Lane lane, const PeerBody& body, Output* out) const {
+  if (versions_.contains(to)) SendToPeer(to, body, out, lane);
 }
 
 Micros Peers::MirrorSettingDue(Micros now, NodeId leader) const {

@@ -10,12 +10,12 @@
 
 namespace jfs::node {
 
-// What masters tell each other besides Raft: feature levels, wall clocks and mirror settings.
+// What masters tell each other besides Raft: versions, wall clocks and mirror settings.
 // Raft's messages leave through this class because some of that is sent along with them.
 class Peers {
  public:
-  // A master of an older version blocks new features until it has been silent for this long, which
-  // covers a restart. If it is gone for good, the cluster must be able to heal without it.
+  // A master of an older version blocks FinalizeUpgrade until it has been silent for this long,
+  // which covers a restart. If it is gone for good, the cluster must be able to heal without it.
   static constexpr Duration kOldMasterTimeout = 60 * kSecond;
 
   // `config` must outlive this object.
@@ -29,10 +29,10 @@ class Peers {
   // Returns whether no other master can lead.
   bool alone() const { return alone_; }
 
-  void OnFeatureLevel(Micros now, NodeId from, uint64_t level);
-  // Returns a master that could not apply a command of level `needed`, or NodeId{}. If the state
-  // (at level `reached`) has that level already, such a master is lost anyway and is ignored.
-  NodeId FindTooOld(Micros now, uint64_t needed, uint64_t reached) const;
+  // Takes the newest cluster version that a peer supports.
+  void OnVersion(Micros now, NodeId from, uint64_t version);
+  // Returns a master that does not support the cluster version `needed`, or NodeId{}.
+  NodeId FindTooOld(Micros now, uint64_t needed) const;
 
   // Takes this machine's wall clock at the beginning of a step.
   void SetOwnClock(Micros now, WallMillis wall);
@@ -45,15 +45,15 @@ class Peers {
 
   // `applied` is this master's applied index.
   void SendRaft(Micros now, const raft::Message& message, raft::LogIndex applied, Output* out);
-  // Sends a payload of a newer release, unless the peer is unknown or too old for it.
-  void SendIfSupported(NodeId to, Lane lane, const PeerBody& body, Output* out) const;
+  // Sends a payload, unless nothing has been heard from the peer.
+  void SendIfKnown(NodeId to, Lane lane, const PeerBody& body, Output* out) const;
 
   // A follower sends its mirror setting to a new leader at once, and then every second.
   Micros MirrorSettingDue(Micros now, NodeId leader) const;
   void SendMirrorSetting(Micros now, NodeId leader, Output* out);
 
  private:
-  struct Level {
+  struct Version {
     uint64_t known = 0;
     Micros heard_at;
   };
@@ -61,7 +61,7 @@ class Peers {
   void MaybeSendClock(Micros now, const raft::Message& before, Output* out);
 
   const Config& config_;
-  std::map<NodeId, Level> levels_;
+  std::map<NodeId, Version> versions_;
   ClockAgreement clocks_;
   bool alone_;
   raft::Membership members_;

@@ -11,15 +11,13 @@ raft::Message MessageTo2(raft::Body body) {
   return {.from = {NodeId(1), Incarnation(1)}, .to = NodeId(2), .body = std::move(body)};
 }
 
-TEST(PeersTest, AnOldMasterBlocksAFeatureUntilItIsSilent) {
+TEST(PeersTest, AnOldMasterCountsUntilItIsSilent) {
   const Config config = FirstOfThree();
   Peers peers(config);
-  const uint64_t level = ns::kRecoveryFeatureLevel + 1;
-  peers.OnFeatureLevel(Micros(0), NodeId(2), level);
-  peers.OnFeatureLevel(Micros(0), NodeId(3), level - 1);
-  EXPECT_EQ(peers.FindTooOld(Micros(1), level, 0), NodeId(3));
-  EXPECT_EQ(peers.FindTooOld(Micros(1), level, level), NodeId()) << "the state has that level";
-  EXPECT_EQ(peers.FindTooOld(Micros(Peers::kOldMasterTimeout), level, 0), NodeId());
+  peers.OnVersion(Micros(0), NodeId(2), ns::kNewestVersion);
+  peers.OnVersion(Micros(0), NodeId(3), ns::kNewestVersion - 1);
+  EXPECT_EQ(peers.FindTooOld(Micros(1), ns::kNewestVersion), NodeId(3));
+  EXPECT_EQ(peers.FindTooOld(Micros(Peers::kOldMasterTimeout), ns::kNewestVersion), NodeId());
 }
 
 TEST(PeersTest, ThereIsNoTimeUntilAnotherClockIsHeard) {
@@ -44,15 +42,12 @@ TEST(PeersTest, AClockReadingPrecedesEveryVoteButFewHeartbeats) {
   EXPECT_EQ(SentOf<raft::Message>(out).size(), 4u);
 }
 
-TEST(PeersTest, OnlyANewFollowerHearsThatItIsBehind) {
+TEST(PeersTest, AFollowerHearsThatItIsBehind) {
   const Config config = FirstOfThree();
   Peers peers(config);
   Output out;
-  for (const uint64_t level : {ns::kRecoveryFeatureLevel, ns::kKnownFeatureLevel}) {
-    EXPECT_TRUE(SentOf<CommitReached>(out).empty());
-    peers.OnFeatureLevel(Micros(1), NodeId(2), level);
-    peers.SendRaft(Micros(1), MessageTo2(raft::Heartbeat{}), raft::LogIndex(7), &out);
-  }
+  peers.OnVersion(Micros(1), NodeId(2), ns::kNewestVersion);
+  peers.SendRaft(Micros(1), MessageTo2(raft::Heartbeat{}), raft::LogIndex(7), &out);
   EXPECT_EQ(SentOf<CommitReached>(out).at(0).commit, raft::LogIndex(7));
 }
 

@@ -140,6 +140,7 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
   if (begin.state_lost && alone) {
     return WithoutReplacement(absl::DataLossError(state_request_->reason()));
   }
+  if (alone && ReplaysOldLog(begin)) return RefuseOldLog();
   if (!startup->note.empty()) Report(Event::Severity::kWarning, startup->note);
   if (recovered.torn_tail)
     Report(Event::Severity::kInfo, "truncated a torn write at the end of the log");
@@ -266,13 +267,10 @@ void RaftNode::OnClientCommand(ClientCommand call) {
     // A client that has heard of a position may rely on it, and the mirror will never have this
     // one.
     if (!config_.mirror.wait) refusal.reply.position = state()->position();
-  } else if (const NodeId old =
-                 peers_.FindTooOld(now_, ns::FeatureLevelOf(operation), state()->feature_level());
-             old != NodeId{} && !config_.bugs.Has(PlantedBug::kU01NewCallsInUpgrade)) {
-    refusal.reply.code = ns::Code::kMasterTooOld;
-    refusal.reply.arguments = {absl::StrCat(old.value)};
+  } else if (std::optional<ns::Reply> too_new = RefuseIfTooNew(operation)) {
+    refusal.reply = *std::move(too_new);
     refusal.reply.position = state()->position();
-    // This reveals nothing of the tree, and the mirror may be stale until the upgrade is done.
+    // This reveals nothing of the tree.
     if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
   } else if (ns::IsAllowed(operation, ns::Allowed::kWithoutMirror) && !config_.mirror.whole()) {
     if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
@@ -286,6 +284,17 @@ void RaftNode::OnClientCommand(ClientCommand call) {
     refusal.outcome = ClientReply::Outcome::kNotReady;
   }
   out_.replies.push_back(std::move(refusal));
+}
+
+// An older master would stop at a command that it does not know, so none may reach the log.
+std::optional<ns::Reply> RaftNode::RefuseIfTooNew(const ns::Operation& operation) const {
+  if (ns::InfoOf(operation).since > state()->cluster_version())
+    return ns::Reply{.code = ns::Code::kNotFinalized, .arguments = {"This call"}};
+  const auto* const finalize = std::get_if<ns::FinalizeUpgrade>(&operation);
+  if (finalize == nullptr || finalize->version <= state()->cluster_version()) return std::nullopt;
+  const NodeId old = peers_.FindTooOld(now_, finalize->version);
+  if (old == NodeId{} || config_.bugs.Has(PlantedBug::kU01NewCallsInUpgrade)) return std::nullopt;
+  return ns::Reply{.code = ns::Code::kMasterTooOld, .arguments = {absl::StrCat(old.value)}};
 }
 
 absl::StatusOr<bool> RaftNode::Admit(const StepContext& step, ClientCommand* call) {
@@ -313,25 +322,17 @@ void RaftNode::OnChangeMasters(const ChangeMasters& change) {
 }
 
 absl::Status RaftNode::CheckChange(const raft::ChangeRequest& request) const {
-  if (request.abort) return absl::OkStatus();
-  if (applier_.InRecovery()) {
-    return absl::FailedPreconditionError("the cluster is in recovery mode: end that first");
-  }
-  const NodeId old = peers_.FindTooOld(now_, ns::kMembershipFeatureLevel, 0);
-  if (old == NodeId{}) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      absl::StrCat("master ", old.value,
-                   " runs an older release, which cannot change the set: upgrade it first"));
+  if (request.abort || !applier_.InRecovery()) return absl::OkStatus();
+  return absl::FailedPreconditionError("the cluster is in recovery mode: end that first");
 }
 
 void RaftNode::OnPeerPayload(const PeerPayload& payload) {
   const NodeId from = payload.from;
-  peers_.OnFeatureLevel(now_, from, payload.feature_level);
+  peers_.OnVersion(now_, from, payload.feature_level);
   if (diverged_stop_ != kNever) {
     // This disk may have the only copy of lost changes, so it takes nothing more.
     if (running()) {
-      peers_.SendIfSupported(from, Lane::kControl, PositionReached{state()->position(), true},
-                             &out_);
+      peers_.SendIfKnown(from, Lane::kControl, PositionReached{state()->position(), true}, &out_);
     }
     return;
   }
@@ -393,7 +394,7 @@ void RaftNode::OnRaftMessage(raft::Message message) {
   if (raft.leader != from || raft.term != term) return;
   reads_.OnCommit(now_, *commit);
   if (running() && *commit < applier_.applied().index) {
-    peers_.SendIfSupported(from, Lane::kControl, PositionReached{state()->position()}, &out_);
+    peers_.SendIfKnown(from, Lane::kControl, PositionReached{state()->position()}, &out_);
   }
 }
 
@@ -564,12 +565,18 @@ void RaftNode::ProposeWaiting() {
 }
 
 void RaftNode::ApplyCommitted() {
+  const auto entry_at = [&](raft::LogIndex index) { return raft_->entry(index); };
+  if (state()->is_new() &&
+      BeginsBeforeUpgrade(entry_at, {applier_.applied().index + 1, applier_.commit_end()})) {
+    if (peers_.alone()) return StopOnError(RefuseOldLog());
+    Report(Event::Severity::kWarning,
+           absl::StrCat(kOldLog, ": requesting a snapshot from the leader"));
+    return LoseState(RefuseOldLog());
+  }
   const absl::Status status =
-      applier_.ApplyCommitted([&](raft::LogIndex index) { return raft_->entry(index); },
-                              raft_->membership(), &calls_, &out_);
+      applier_.ApplyCommitted(entry_at, raft_->membership(), &calls_, &out_);
   if (!status.ok()) return CheckState(status);
-  const bool finalized = state()->limits().rules >= ns::kAuthorityRules;
-  StepRaft(raft::Applied{applier_.applied().index, /*record=*/finalized && !peers_.alone()});
+  StepRaft(raft::Applied{applier_.applied().index, /*record=*/!peers_.alone()});
 }
 
 void RaftNode::ServeLeaderReads() {
@@ -614,7 +621,7 @@ void RaftNode::ServeFollowerReads() {
     CheckState(served.status);
     reads_.RedirectUnreadable(context());
   } else if (served.wants_commit) {
-    peers_.SendIfSupported(step.raft.leader, Lane::kControl, CommitWanted{}, &out_);
+    peers_.SendIfKnown(step.raft.leader, Lane::kControl, CommitWanted{}, &out_);
   }
 }
 
@@ -732,12 +739,16 @@ void RaftNode::CheckState(absl::Status status) {
       Event::Severity::kError,
       absl::StrCat("the state of this master is corrupt: requesting a snapshot from the leader: ",
                    status.message()));
+  out_.jobs.emplace_back(DistrustState{});
+  LoseState(status);
+}
+
+void RaftNode::LoseState(const absl::Status& reason) {
   phase_ = Phase::kStateLost;
-  state_request_.emplace(config_.raft.self, std::string(status.message()), now_);
+  state_request_.emplace(config_.raft.self, std::string(reason.message()), now_);
   applier_.Close();
   flusher_.Cancel();
-  out_.jobs.emplace_back(DistrustState{});
-  snapshots_.AbortSending("the state of this master is corrupt");
+  snapshots_.AbortSending("this master has no usable state");
   const StepContext step = context();
   calls_.RefuseWaiting(step.refusal(), step.raft.leader, &out_);
   reads_.RejectIndexed(step);

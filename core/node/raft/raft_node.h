@@ -75,6 +75,7 @@ class RaftNode final : public Node {
   void OnClientCommand(ClientCommand call);
   // Returns false if the client must retry. An error is a failed read.
   absl::StatusOr<bool> Admit(const StepContext& step, ClientCommand* call);
+  std::optional<ns::Reply> RefuseIfTooNew(const ns::Operation& operation) const;
   void OnChangeMasters(const ChangeMasters& change);
   absl::Status CheckChange(const raft::ChangeRequest& request) const;
   void OnPeerPayload(const PeerPayload& payload);
@@ -112,6 +113,8 @@ class RaftNode final : public Node {
   void OnStagedInstalled(const StagedInstalled& installed);
   // Unless `status` is OK, continues without a state if others can replace it, or else stops.
   void CheckState(absl::Status status);
+  // Gives up the state, and waits for a snapshot.
+  void LoseState(const absl::Status& reason);
   bool OthersCanReplace(const absl::Status& status) const;
   // Adds advice to the error of a master that nobody can send a state.
   absl::Status WithoutReplacement(absl::Status status) const;

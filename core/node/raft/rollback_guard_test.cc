@@ -22,7 +22,6 @@ class RollbackGuardTest : public testing::Test {
   RollbackGuardTest() {
     cluster_.LetEnd();
     const size_t leader = cluster_.AwaitLeader();
-    cluster_.Call(leader, ns::FinalizeUpgrade{.rules = ns::kAuthorityRules});
     cluster_.Run(kSecond);
     const std::vector files = {cluster_.machine(0).disk.files(), cluster_.machine(1).disk.files()};
     old_rows_ = cluster_.machine(0).store->contents();

@@ -63,7 +63,7 @@ NodeId SettingsKeeper::Step(const StepContext& step, const ns::Namespace& state,
   if (own_.empty()) return {};
   if (!step.leads()) {
     NoteDisagreement(step, DescribeWrongPort(config_, state));
-    peers_->SendIfSupported(step.raft.leader, Lane::kControl, SettingsReport{own_}, step.out);
+    peers_->SendIfKnown(step.raft.leader, Lane::kControl, SettingsReport{own_}, step.out);
     return {};
   }
   agreement_.Hear(config_.raft.self, own_, step.now);
@@ -78,8 +78,7 @@ NodeId SettingsKeeper::Step(const StepContext& step, const ns::Namespace& state,
   if (text.empty() && !config_.mirror.load_limits.clone)
     text = DescribeLonger(own_, next, /*inherited=*/next.at(ns::kAuthorSetting) != author);
   NoteDisagreement(step, text);
-  const ns::ClusterMode cluster_mode = state.cluster_mode();
-  if (!cluster_mode.finalized || cluster_mode.kind == ns::ClusterMode::Kind::kPast) return {};
+  if (state.cluster_mode().kind == ns::ClusterMode::Kind::kPast) return {};
   if (next != state.settings()) calls_->AddInternal(ns::SetSettings{next});
   const auto fit = [&](NodeId master) { return agreement_.MayLead(master, next, step.now); };
   const auto successor = std::ranges::find_if(voters, fit);

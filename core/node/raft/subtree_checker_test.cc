@@ -15,7 +15,6 @@ namespace {
 class SubtreeCheckerTest : public testing::Test {
  protected:
   SubtreeCheckerTest() {
-    cluster_.Call(leader_, ns::FinalizeUpgrade{});
     cluster_.Call(leader_, ns::SetPermission{"/", 0777});
     CallHandle last;
     for (int i = 1000; i < 3000; ++i) {

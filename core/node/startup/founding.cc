@@ -42,6 +42,7 @@ absl::StatusOr<Founding> PlanFounding(const log::RecoveredLog& log,
                                       const std::optional<AppliedRow>& state,
                                       const FoundingOptions& options) {
   JFS_ASSIGN_OR_RETURN(const Startup startup, DecideStartup(log, state));
+  if (ReplaysOldLog(startup.recovered)) return RefuseOldLog();
   raft::EntryId base = startup.recovered.base;
   raft::EntryId last = base;
   if (!startup.recovered.entries.empty()) {

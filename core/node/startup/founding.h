@@ -35,7 +35,8 @@ struct Founding {
 
 // Plans the founding. `state` is as in DecideStartup. Entries that only this disk has may never
 // have been committed. They are kept, because nobody can tell.
-// Returns FailedPrecondition if the disk has nothing, or a log without the state before it.
+// Returns FailedPrecondition if the disk has nothing, a log without the state before it, or entries
+// that this release must not apply.
 absl::StatusOr<Founding> PlanFounding(const log::RecoveredLog& log,
                                       const std::optional<AppliedRow>& state,
                                       const FoundingOptions& options);

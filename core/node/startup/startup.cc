@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <set>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 
+#include "core/base/check.h"
 #include "core/node/startup/log_conversion.h"
+#include "core/ns/api/codec.h"
 #include "core/raft/codec.h"
 
 namespace jfs::node {
@@ -80,6 +83,38 @@ absl::Status CheckPreparedLog(const raft::Recovered& recovered) {
     return absl::OkStatus();
   }
   return RefusePrepared("corrupt");
+}
+
+bool BeginsBeforeUpgrade(absl::FunctionRef<const raft::Entry*(raft::LogIndex)> entry_at,
+                         raft::IndexRange range) {
+  for (raft::LogIndex index = range.first; index < range.end; index = index + 1) {
+    const raft::Entry* const entry = entry_at(index);
+    CHECK(entry != nullptr) << "entry " << index << " is not in memory";
+    if (entry->kind != raft::EntryKind::kCommand) continue;
+    const absl::StatusOr<ns::CommandBatch> batch = ns::DecodeCommandBatch(entry->payload.view());
+    if (!batch.ok()) return false;  // the attempt to apply it reports that
+    if (batch->commands.empty()) return true;
+    // From 0.4.0 on, the first leader proposes nothing before this.
+    const auto* const limits = std::get_if<ns::SetLimits>(&batch->commands.front().operation);
+    return limits == nullptr || limits->version < ns::kVersion040;
+  }
+  return false;
+}
+
+bool ReplaysOldLog(const raft::Recovered& recovered) {
+  if (recovered.base.index != raft::LogIndex{}) return false;
+  const auto entry_at = [&](raft::LogIndex index) { return &recovered.entries[index.value - 1]; };
+  for (const raft::Entry& entry : recovered.entries) {
+    if (entry.kind != raft::EntryKind::kCommand) continue;
+    return entry.index > recovered.applied &&
+           BeginsBeforeUpgrade(entry_at, {entry.index, entry.index + 1});
+  }
+  return false;
+}
+
+absl::Status RefuseOldLog() {
+  return absl::FailedPreconditionError(
+      absl::StrCat(kOldLog, ", which the state lacks. ", ns::kUpgradeAdvice));
 }
 
 absl::Status CheckNamespaceNames(const ns::Namespace& state,

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
@@ -38,6 +39,17 @@ absl::Status CheckPrepared(const log::RecoveredLog& log, const std::optional<App
 // Returns FailedPrecondition if corruption has put such a disk back to how it was prepared. It then
 // does not know whether it has formed a cluster since, and would take its own for a rival.
 absl::Status CheckPreparedLog(const raft::Recovered& recovered);
+
+// Returns whether the first command among these entries comes from a cluster that was created
+// before release 0.4.0. Until its upgrade was finalized, commands had other effects, so a new state
+// must not be built from that log. REQUIRES: no command precedes `range`.
+bool BeginsBeforeUpgrade(absl::FunctionRef<const raft::Entry*(raft::LogIndex)> entry_at,
+                         raft::IndexRange range);
+// Returns whether a master that starts like this would have to apply such a command.
+bool ReplaysOldLog(const raft::Recovered& recovered);
+inline constexpr char kOldLog[] = "the log begins with entries from before release 0.4.0";
+// Returns the FailedPrecondition that says so, and what to do.
+absl::Status RefuseOldLog();
 
 // Checks whether namespaces that are configured and do not exist may be created. Returns
 // FailedPrecondition if the configuration leaves out one that exists. Then a name was probably

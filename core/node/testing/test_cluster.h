@@ -42,8 +42,8 @@ struct Machine {
   absl::Status ended;               // by itself
   bool cold_block_corrupt = false;  // which only a checkpoint reads
   bool distrusted = false;
-  uint64_t clock_ahead = 0;                         // milliseconds
-  uint64_t feature_level = ns::kKnownFeatureLevel;  // that its hellos name
+  uint64_t clock_ahead = 0;                     // milliseconds
+  uint64_t feature_level = ns::kNewestVersion;  // that its hellos name
   Micros deadline;
   uint64_t steps = 0;
 };
@@ -73,10 +73,11 @@ inline kv::MemoryStore::Map DecodeRows(std::string_view bytes) {
 class Cluster {
  public:
   explicit Cluster(size_t masters, uint32_t apply_entries_per_step = 256,
-                   Duration spare_append_interval = 0)
+                   Duration spare_append_interval = 0, uint64_t version = ns::kNewestVersion)
       : machines_(masters),
         apply_entries_per_step_(apply_entries_per_step),
-        spare_append_interval_(spare_append_interval) {
+        spare_append_interval_(spare_append_interval),
+        version_(version) {
     for (size_t i = 0; i < masters; ++i) Start(i);
   }
 
@@ -96,6 +97,7 @@ class Cluster {
     config.apply_entries_per_step = apply_entries_per_step_;
     config.file_leases = {.soft = 60 * kSecond, .hard = 300 * kSecond};
     config.namespaces = namespaces;
+    config.limits.version = version_;
     config.max_log_bytes = max_log_bytes;
     machine.node = MakeNode(config, machine.store.get(), now_, starts_);
     machine.inbox.clear();
@@ -336,6 +338,7 @@ class Cluster {
   std::vector<Machine> machines_;
   const uint32_t apply_entries_per_step_;
   const Duration spare_append_interval_;
+  const uint64_t version_;  // that the cluster is created with
   std::map<size_t, bool> cut_;
   bool may_end_ = false;
   Micros now_{1};

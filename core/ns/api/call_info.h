@@ -6,13 +6,12 @@
 #include <string_view>
 #include <type_traits>
 
+#include "core/ns/api/cluster_version.h"
+
 // What each command (request.h) and each query (query.h) declares about itself in its `kInfo`.
 // Nothing here has a default, so a new call does not compile until every question is answered. Some
 // answers require a member function or an overload, and the compiler reports a missing one.
 namespace jfs::ns {
-
-// The feature level of release 0.4.0.
-inline constexpr uint64_t kVersion040 = 18;
 
 // What a call works on, and so which function executes it.
 enum class Scope : uint8_t {
@@ -105,7 +104,7 @@ struct CommandInfo {
         audit(audit) {}
 
   uint8_t number;  // from 1; it is in logs and retry rows, so never use one again
-  uint64_t since;  // the feature level of the first release that can apply it
+  uint64_t since;  // the cluster version that it needs (cluster_version.h)
   Scope scope;
   Allowed allowed;
   Needs needs;

@@ -39,7 +39,6 @@ struct Object {
   uint64_t bytes = 0;   // of the block
   uint32_t crc32c = 0;  // of all these bytes
 
-  // The rest needs kExtentRules.
   uint64_t start = 0;             // of the last extent
   std::vector<Extent> base = {};  // the extents before it, in order
   bool usual_sums = false;        // the writer is known to have used CRC-32C over 512 bytes
@@ -49,7 +48,7 @@ struct Object {
   bool lost = false;
 
   bool exists() const { return volume != 0; }
-  // Returns whether it has anything that needs kExtentRules.
+  // Returns whether it has any of the fields that objects of release 0.3.0 lack.
   bool has_extras() const { return start != 0 || usual_sums || sums_md5.has_value() || lost; }
   Extent last() const { return {stamp, start, bytes, crc32c}; }
   // Returns all extents in order; none unless it exists.

@@ -268,10 +268,7 @@ struct ClusterMode {
   Kind kind = Kind::kLive;
   uint64_t branch = 0;
   uint64_t last_stamp = 0;  // that it has handed out
-  bool finalized = false;   // it follows kAuthorityRules
   bool mirrored = false;    // a recovery can bring back an earlier state
-  bool extents = false;     // it also follows kExtentRules
-  bool snapshots = false;   // and kSnapshotRules
   bool captures = false;    // ListCaptures has some
 
   friend bool operator==(const ClusterMode&, const ClusterMode&) = default;

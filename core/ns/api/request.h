@@ -14,6 +14,7 @@
 #include "core/base/time.h"
 #include "core/ns/api/acl_entry.h"
 #include "core/ns/api/call_info.h"
+#include "core/ns/api/cluster_version.h"
 #include "core/ns/api/encryption.h"
 #include "core/ns/api/large_variant.h"
 #include "core/ns/api/object.h"
@@ -722,47 +723,23 @@ struct SetAccessTime {
   std::string SafeModeText() const { return "set times " + path; }
 };
 
-// The versions of the namespace's semantics. All masters must apply a command alike, so a cluster
-// keeps the rules of the release that created it until FinalizeUpgrade.
-inline constexpr uint64_t kFirstRules = 0;  // release 0.2.0
-// Release 0.3.0. As in HDFS, the time of a directory never goes back by itself, and Rename checks
-// its source before the directory that takes it in.
-inline constexpr uint64_t kExactRules = 1;
-// The retry cache omits refusals of safe mode, a file id reveals no path that its caller cannot
-// reach, and the leader releases large leases and checks large subtrees in slices.
-inline constexpr uint64_t kIsolationRules = 2;
-// A recovery begins a branch, holds last by log time, and the leader replicates the settings and
-// the mirror's fencing token (docs/internals/decisions/0029-authority.md).
-inline constexpr uint64_t kAuthorityRules = 3;
-// Data servers store what an append adds as an extent, report the checksums of a block, and sync
-// replicas through a journal (docs/internals/decisions/0031-extents.md).
-inline constexpr uint64_t kExtentRules = 4;
-// Directories can have snapshots, changes are recorded for inotify, and the retry cache forgets
-// calls only by their age.
-inline constexpr uint64_t kSnapshotRules = 5;
-// Directories can be encryption zones.
-inline constexpr uint64_t kZoneRules = 6;
-inline constexpr uint64_t kNewestRules = kZoneRules;
-
-// Switches the cluster to newer rules, after which no older master can join. Superuser only; also
-// in safe mode.
+// Raises the cluster version, after which no older master can join. Superuser only; also in safe
+// mode.
 struct FinalizeUpgrade {
-  uint64_t rules = kNewestRules;
+  uint64_t version = kNewestVersion;
 
   static constexpr auto kInfo = CommandInfo(58, kVersion040, Scope::kCluster, Allowed::kNormally,
                                             Needs::kNothing, Weight::kUsual, Audit::kLine);
   static void Fields(auto& a, auto& self) {
-    // The version byte is the only field.
-    a.Since(2, self.rules > kIsolationRules);
-    a.Since(3, self.rules > kAuthorityRules);
-    a.Since(4, self.rules > kExtentRules);
-    a.Since(5, self.rules > kSnapshotRules);
-    a.Assign(self.rules, kIsolationRules + a.version() - 1);
+    // The version byte is the only field. Up to 5 it is one less than the cluster version.
+    for (uint8_t byte = 2; byte <= 5; ++byte) a.Since(byte, self.version > byte);
+    a.Since(6, self.version == kVersion050);
+    a.Assign(self.version, a.version() == 6 ? kVersion050 : a.version() + 1u);
   }
   AuditText AuditAs() const { return {"finalizeUpgrade"}; }
 };
 
-// What a site may change from kAuthorityRules on. The defaults are those of HDFS.
+// What a site may change. The defaults are those of HDFS.
 struct SitePolicy {
   uint32_t max_xattrs = 32;          // of one inode, in the namespaces user and trusted
   uint32_t max_xattr_bytes = 16384;  // name without its prefix, and value
@@ -794,9 +771,8 @@ struct SetLimits {
   uint64_t min_block_size = 1 << 20;
   uint32_t min_replication = 1, max_replication = 512;
   uint64_t access_time_precision_millis = 3600000;
-  uint64_t rules = kFirstRules;
+  uint64_t version = kNewestVersion;  // of the cluster; it is never lowered
   SitePolicy site = {};
-  // These are encoded from kSnapshotRules on.
   uint32_t max_snapshots = 65536;              // of one directory
   uint64_t event_bytes = uint64_t{256} << 20;  // of the event log
 
@@ -804,14 +780,17 @@ struct SetLimits {
                                             Needs::kNothing, Weight::kUsual, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     FirstFields(a, self);
-    if (a.Since(2, self.rules != kFirstRules)) a(self.rules);
-    // Versions 3, 4, 6 and 8 only keep older masters from misreading that number.
-    a.Since(3, self.rules > kExactRules);
-    a.Since(4, self.rules > kIsolationRules);
+    a.Assign(self.version, 0u);
+    if (a.Since(2, self.version != 0)) a(self.version);
+    a.Require(self.version <= kNewestVersion);
+    // Each cluster version has a mark, which keeps older masters from misreading the number.
+    a.Since(3, self.version > 1);
+    a.Since(4, self.version > 2);
     if (a.Since(5, self.site != SitePolicy())) a(self.site);
-    a.Since(6, self.rules > kAuthorityRules);
-    if (a.Since(7, self.rules > kExtentRules)) a(self.max_snapshots, self.event_bytes);
-    a.Since(8, self.rules > kSnapshotRules);
+    a.Since(6, self.version > 3);
+    if (a.Since(7, self.version > 4)) a(self.max_snapshots, self.event_bytes);
+    a.Since(8, self.version >= kVersion040);
+    a.Since(9, self.version > kVersion040);
   }
   // The row of the limits begins with these, too.
   static void FirstFields(auto& a, auto& self) {
@@ -940,8 +919,7 @@ struct ClaimRecovered {
   bool mirror_on = false;
   uint64_t outbox_bytes = uint64_t{1} << 30;
   bool whole = false;  // as in SetMirror
-  // Both are set from kAuthorityRules on.
-  uint64_t skip = 0;  // as in BeginLineage
+  uint64_t skip = 0;   // as in BeginLineage
   FencingToken fencing_token = {};
 
   static constexpr auto kInfo = CommandInfo(42, kVersion040, Scope::kRecovery, Allowed::kInRecovery,
@@ -1042,9 +1020,9 @@ struct HoldObjects {
   AuditText AuditAs() const { return {millis == 0 ? "releaseObjects" : "holdObjects"}; }
 };
 // The hold with which a cluster keeps the promises of its predecessors. It also covers objects that
-// the cluster has never known. From kAuthorityRules on, only a release shortens it.
+// the cluster has never known. Only a release shortens it.
 inline constexpr uint64_t kInheritedHold = UINT64_MAX - 1;
-// From kAuthorityRules on, to release this id releases every hold.
+// To release this id releases every hold.
 inline constexpr uint64_t kAllHolds = UINT64_MAX;
 
 // ---- Authority (authority_record.h), only for superusers ----

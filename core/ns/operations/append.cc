@@ -60,8 +60,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
       !Allows(call.caller, found.attributes(), Access::kWrite))
     return PermissionDenied(call.caller, Access::kWrite, found.path.text(), found.attributes());
   FileStatus crypto;
-  if (EnforcesZones(tx->state()))
-    JFS_RETURN_IF_REFUSED(OpenEncryption(tx->state(), tx->view(), found, &crypto));
+  JFS_RETURN_IF_REFUSED(OpenEncryption(tx->state(), tx->view(), found, &crypto));
   FileAt at = FileOf(std::move(found));
   JFS_RETURN_IF_REFUSED(
       TakeFromWriter(tx, call.caller, "APPEND_FILE", op.client_name, op.expired_lease, &at));

@@ -104,7 +104,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
                              &at));
   JFS_RETURN_IF_REFUSED(CheckAccess(call.caller, at, Access::kWrite));
   if (!at.exists()) return Refuse(Code::kUsageTargetNotFound, {at.path.text()});
-  if (sets) tx->RaiseFeatureLevel(kPolicyFeatureLevel);
   Change(
       tx, at,
       [&](Directory* directory) {

@@ -40,7 +40,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate&) {
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetSettings& op) {
   tx->PutSettings(op.settings);
-  // This is the first mutation that is sure to follow the finalization of an upgrade.
+  // This mutation is sure to follow the recovery or restore of an older cluster.
   tx->state().holds.MoveToLogTime(tx->state().counters, &tx->rows());
   return Reply{};
 }

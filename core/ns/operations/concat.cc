@@ -67,7 +67,6 @@ std::optional<Reply> CheckSource(const State& state, const FileAt& target, const
 
 // Each file has its own key.
 absl::StatusOr<std::optional<Reply>> CheckNotEncrypted(Transaction* tx, const FileAt& at) {
-  if (!EnforcesZones(tx->state())) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindZone(tx->view(), at.parent));
   JFS_ASSIGN_OR_RETURN(const std::optional<Edek> edek, ReadEdek(tx->view(), at.file->record.file));
   if (zone.root == nullptr && !edek.has_value()) return std::nullopt;

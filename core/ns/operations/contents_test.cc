@@ -365,7 +365,6 @@ TEST_F(ContentsTest, TheRulesOfBoundVolumesDoNotApply) {
   EXPECT_EQ(world_.Run(BeginLineage{7}).position.sequence(), before.sequence());
   world_.Run(Append{"/f", "w", false, 0, "s"});
   EXPECT_EQ(BlocksOf("/f")[0].generation_stamp, block.generation_stamp);
-  EXPECT_EQ(world_.ns().feature_level(), kContentsFeatureLevel);
 }
 
 TEST_F(ContentsTest, ObjectsWaitForReadersWithOldLocations) {
@@ -585,7 +584,6 @@ TEST_F(ExtentsTest, OnlyThoseDieThatANewOneCovers) {
   ASSERT_EQ(Outcome(Extend(4608, 6000)), "done");
   ASSERT_EQ(Outcome(Extend(5632, 6100)), "done");
   EXPECT_EQ(Starts(), Numbers({0, 4608, 5632}));
-  EXPECT_EQ(world_.ns().feature_level(), kExtentFeatureLevel);
   EXPECT_EQ(DeadBytes(), Numbers());
   ASSERT_EQ(Outcome(Extend(4608, 7000)), "done");
   EXPECT_EQ(Starts(), Numbers({0, 4608}));

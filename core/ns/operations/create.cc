@@ -119,7 +119,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   JFS_RETURN_IF_REFUSED(
       CheckShape(tx->limits(), at.path.text(), call.caller.address, op.replication, op.block_size));
   if (at.is_file() && !overwrite) return RefuseExisting(tx, call.caller, op, at);
-  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindEnforcedZone(tx, at.directory()));
+  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindZone(tx->view(), at.directory()));
   const bool encrypted = zone.root != nullptr && !at.raw;
   if (encrypted) JFS_RETURN_IF_REFUSED(CheckNewEdek(tx, zone, op.key, at.path));
 
@@ -146,7 +146,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   file.replication = CopiesOf(op.replication);
   file.block_size = op.block_size;
   file.policy = op.policy;
-  if (op.policy != StoragePolicy::kNone) tx->RaiseFeatureLevel(kPolicyFeatureLevel);
   file.open = true;
   file.holder = op.client_name;
   file.holder_address = call.caller.address;
@@ -184,7 +183,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Im
   JFS_RETURN_IF_REFUSED(CheckAncestorWrite(caller, at));
   if (at.is_directory()) return Refuse(Code::kExistsAsDirectory, {at.path.text()});
   if (at.is_file()) return Refuse(Code::kFileExists, {at.path.text(), caller.address});
-  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindEnforcedZone(tx, at.directory()));
+  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindZone(tx->view(), at.directory()));
   if (zone.root != nullptr) return Refuse(Code::kCannotEncrypt, {at.path.text()});
   if (!caller.superuser) {
     if (!op.user.empty() && op.user != caller.user) {

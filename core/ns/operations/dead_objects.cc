@@ -109,32 +109,27 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op) {
   State& state = tx->state();
   const WallMillis now = tx->wall();
-  const bool by_log_time = tx->limits().rules >= kAuthorityRules;
   uint64_t millis = op.millis;
-  if (by_log_time && millis == 0 && op.id == kAllHolds) {
+  if (millis == 0 && op.id == kAllHolds) {
     state.holds.Clear(&tx->rows());
     // Inherited settings are promises of a predecessor, too.
     Settings settings = state.namespaces.empty() ? Settings() : state.settings();
     settings.erase(kAuthorSetting);
     tx->PutSettings(std::move(settings));
   }
-  if (by_log_time && millis != 0 && op.id == kInheritedHold) {
+  if (millis != 0 && op.id == kInheritedHold) {
     millis = std::max(millis, state.holds.InheritedMillis(state.counters));
   }
   millis = std::min(millis, UINT64_MAX - now.value);
-  HoldRecord hold{.placed = state.counters.sequence + 1,
-                  .since = op.since,
-                  .next_block = tx->NextBlockId(),
-                  .next_stamp = tx->LastGenerationStamp() + 1,
-                  .expires = WallMillis(now.value + millis)};
-  if (by_log_time) {
-    hold.millis = millis;
-    hold.lineage = state.counters.lineage;
-    hold.log_time_millis = state.counters.log_time_millis;
-  }
+  const HoldRecord hold{.placed = state.counters.sequence + 1,
+                        .since = op.since,
+                        .next_block = tx->NextBlockId(),
+                        .next_stamp = tx->LastGenerationStamp() + 1,
+                        .expires = WallMillis(now.value + millis),
+                        .millis = millis,
+                        .lineage = state.counters.lineage,
+                        .log_time_millis = state.counters.log_time_millis};
   state.holds.Put(op.id, hold, state.counters, &tx->rows());
-  // An older version would delete the objects.
-  if (op.millis != 0) tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
   tx->MarkChanged();
   return Reply{};
 }

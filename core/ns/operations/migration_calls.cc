@@ -57,7 +57,6 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
     return RefuseStep("there is a migration from ", old.source,
                       ": end it with 'nameraft migrate abort'");
   }
-  if (tx->limits().rules < kZoneRules) return Refuse(Code::kNotFinalized, {"A migration"});
   // No row may name an inode id that the source can have.
   if (state.namespaces.size() != 1 || call.root->id != CountersRecord().next_inode ||
       !call.root->empty() || call.root->totals.snapshots.snapshots != 0 ||

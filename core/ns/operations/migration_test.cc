@@ -16,8 +16,6 @@ namespace {
 // The tier `migration` of the simulator checks the replay and the cutover.
 class MigrationTest : public ::testing::Test {
  protected:
-  MigrationTest() { world_.Run(FinalizeUpgrade{}); }
-
   Migration migration() { return world_.ns().migration(); }
 
   // Returns the refusal, or nothing.
@@ -72,7 +70,7 @@ TEST_F(MigrationTest, StopsAtAnEditThatDoesNotFit) {
 TEST_F(MigrationTest, GoesOnAfterALimitIsRaised) {
   Load();
   EXPECT_THAT(Replay(File("/long", 20'001, 10'001)), ::testing::HasSubstr("max-blocks-per-file"));
-  world_.Run(SetLimits{.max_blocks_per_file = 20'000, .rules = kNewestRules});
+  world_.Run(SetLimits{.max_blocks_per_file = 20'000});
   EXPECT_EQ(Replay(File("/long", 20'001, 10'001)), "");
   EXPECT_EQ(migration().backlog.blocks, 10'004u);
 }

@@ -50,8 +50,7 @@ absl::StatusOr<std::optional<Reply>> FindFile(Transaction* tx, const CallContext
       JFS_ASSIGN_OR_RETURN(found, Resolve(tx->tree(), tx->view(), call.root, *std::move(place)));
       const bool holds = found.is_file() && found.file->record.file.open &&
                          found.file->record.file.holder == client && client != kRecoveryHolder;
-      visible = holds || tx->limits().rules < kIsolationRules ||
-                !CheckTraverse(call.caller, found, /*creating=*/false).has_value();
+      visible = holds || !CheckTraverse(call.caller, found, /*creating=*/false).has_value();
     }
     if (!visible) {
       // Refusals then name the path that the writer sent.
@@ -186,9 +185,8 @@ bool IsOwnStamp(Transaction* tx, uint64_t stamp) {
 }
 
 bool IsUnknownWriter(Transaction* tx, uint64_t stamp, const Block& block) {
-  return tx->limits().rules >= kAuthorityRules && tx->state().Bound() &&
-         !IsOwnStamp(tx, block.generation_stamp) && stamp > block.generation_stamp &&
-         !IsOwnStamp(tx, stamp);
+  return tx->state().Bound() && !IsOwnStamp(tx, block.generation_stamp) &&
+         stamp > block.generation_stamp && !IsOwnStamp(tx, stamp);
 }
 
 void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last) {

@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "core/ns/api/error_text.h"
-#include "core/ns/api/feature_level.h"
 #include "core/ns/testing/test_world.h"
 
 // Files that are being written, from opening them to the loss of their writer. Also quotas and safe
@@ -403,18 +402,11 @@ TEST_F(OpenFileTest, SafeModeRefusesChanges) {
   EXPECT_EQ(Outcome(world_.Run(Mkdirs{"/a"})), "true");
 }
 
-TEST_F(OpenFileTest, ARetryAfterSafeModeIsExecutedOnceTheUpgradeIsFinalized) {
-  for (const int32_t call : {1, 2}) {
-    world_.Run(SetSafeMode{true});
-    EXPECT_EQ(world_.Run(Mkdirs{"/a"}, Superuser(), {"c", call}).code, Code::kSafeMode);
-    world_.Run(SetSafeMode{false});
-    EXPECT_EQ(world_.Run(Mkdirs{"/a"}, Superuser(), {"c", call}).code,
-              call == 1 ? Code::kSafeMode : Code::kOk);
-    EXPECT_EQ(world_.Run(FinalizeUpgrade{}, User("alice")).code, Code::kSuperuserRequired);
-    EXPECT_EQ(world_.Run(FinalizeUpgrade{}).code, Code::kOk);
-    world_.Reopen();
-  }
-  EXPECT_EQ(world_.ns().feature_level(), FeatureLevelOf(FinalizeUpgrade{}));
+TEST_F(OpenFileTest, ARetryAfterSafeModeIsExecuted) {
+  world_.Run(SetSafeMode{true});
+  EXPECT_EQ(world_.Run(Mkdirs{"/a"}, Superuser(), {"c", 1}).code, Code::kSafeMode);
+  world_.Run(SetSafeMode{false});
+  EXPECT_EQ(world_.Run(Mkdirs{"/a"}, Superuser(), {"c", 1}).code, Code::kOk);
 }
 
 TEST_F(OpenFileTest, ALeaseIsReleasedInSlices) {
@@ -429,7 +421,6 @@ TEST_F(OpenFileTest, ALeaseIsReleasedInSlices) {
 }
 
 TEST_F(OpenFileTest, AnInodeIdRevealsNoNameBehindAClosedDirectory) {
-  world_.Run(FinalizeUpgrade{});
   world_.Make("/private/=0700,alice,users /private/secret-dir/ /private/secret-file");
   world_.Run(NewFile("/private/secret-open", "w"));
   const Caller bob = User("bob");

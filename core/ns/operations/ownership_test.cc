@@ -118,7 +118,6 @@ TEST(OwnershipTest, ANamespaceKeepsItsVolumeWhateverTheUri) {
       {{"test", 1}, {"second", 2}, {"two", 2}, {"three", 3}}};
   EXPECT_EQ(std::get<VolumeList>(reply.value).volumes, expected.volumes);
   EXPECT_EQ(std::get<VolumeList>(reply.value).names, expected.names);
-  EXPECT_EQ(cluster.ns().feature_level(), kOwnershipFeatureLevel);
 }
 
 TEST(OwnershipTest, ARestoreBeginsABranch) {
@@ -137,7 +136,6 @@ TEST(OwnershipTest, ARestoreBeginsABranch) {
 
 TEST(OwnershipTest, AWriterFromAfterTheLoadedMomentIsRefused) {
   Cluster cluster{SetMirror{}};
-  cluster.Run(FinalizeUpgrade{});
   cluster.Bind();
   const InodeId file = cluster.Open("/f");
   const Block block = cluster.Add(file);
@@ -167,7 +165,6 @@ TEST(OwnershipTest, TheFirstBindingNoticesAnEarlierRestore) {
 
 TEST(OwnershipTest, OnlyAWitnessTrimsTheStampGaps) {
   Cluster cluster;
-  cluster.Run(FinalizeUpgrade{.rules = kAuthorityRules});
   for (int election = 0; election < 40; ++election) {
     cluster.Run(ReserveStamps{ReserveStamps::kLeastGap});
     cluster.Run(ReserveStamps{1000});
@@ -190,7 +187,6 @@ TEST(OwnershipTest, ARecoveryKeepsBranchHoldsAndFaults) {
   lost.Run(HoldObjects{1, 0, kMinute});
   Cluster next{TestWorld::Empty()};
   next.Recover(lost);
-  EXPECT_EQ(next.ns().feature_level(), kOwnershipFeatureLevel);
   EXPECT_EQ(next.ns().volumes(), lost.ns().volumes());
   EXPECT_EQ(next.NewObject().stamp, (uint64_t{1} << kLineageShift) + branch + 1001);
   EXPECT_EQ(next.Counts(), "0 1 0");
@@ -351,8 +347,8 @@ TEST(HoldTest, CoversWhatExistsAndDiesLater) {
   EXPECT_FALSE(second.more);
 
   EXPECT_TRUE(cluster.ns().anything_can_expire()) << "an idle cluster must notice the end";
-  cluster.wall += kMinute;
-  cluster.Run(Advance{});
+  cluster.elapsed_millis = kMinute / 6;
+  for (int entry = 0; entry < 6; ++entry) cluster.Run(Advance{});
   EXPECT_FALSE(cluster.ns().anything_can_expire());
   EXPECT_EQ(cluster.Dead().objects.size(), 3u);
   EXPECT_NE(cluster.Dead().holds, first.holds);
@@ -367,7 +363,12 @@ TEST(HoldTest, OneFromBeforeTheUpgradeOutlastsAStepOfTheClock) {
   cluster.Bind();
   cluster.WriteAndDelete();
   cluster.Run(HoldObjects{1, 0, kMinute});
-  cluster.Run(FinalizeUpgrade{.rules = kAuthorityRules});
+  // Release 0.3.0 wrote only the wall time of its end.
+  HoldRecord hold;
+  ASSERT_TRUE(DecodeRecord(cluster.store().contents().at(HoldKey(1)), &hold));
+  hold.millis = hold.log_time_millis = hold.lineage = 0;
+  cluster.ReplaceRow(HoldKey(1), EncodeRecord(hold));
+  cluster.Reopen();
   cluster.Run(SetSettings{{{kAuthorSetting, 1}}});
   cluster.wall += 2 * kMinute;
   cluster.Run(Advance{});
@@ -479,6 +480,7 @@ TEST(OpenBlockTest, APipelineIsFoundWithoutReadingOtherFiles) {
   check(stored.block, Code::kOk);
   check(stored.block - 1, Code::kBlockNotFound);
   cluster.Reopen();
+  cluster.Run(Advance{});  // the first entry reads the oldest rows of the event log
   check(stored.block, Code::kOk);
 }
 

@@ -280,7 +280,6 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const ListEvents& query) {
   if (!call.caller.bypasses_permissions())
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "getEditsFromTxid"});
-  if (state.limits.rules < kSnapshotRules) return Refuse(Code::kNotFinalized, {"inotify"});
   if (state.IsMigrating(call.root))
     return Refuse(Code::kMigrating, {state.migration.record().source});
   JFS_ASSIGN_OR_RETURN(EventPage page,

@@ -43,8 +43,7 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
   JFS_RETURN_IF_REFUSED(CheckNewName(state.limits, target.path, target.path.depth() - 1,
                                      target.parent(),
                                      /*adds_entry=*/source.parent() != target.parent()));
-  if (source.is_directory() && state.limits.rules >= kSnapshotRules &&
-      target.path.depth() > source.path.depth() &&
+  if (source.is_directory() && target.path.depth() > source.path.depth() &&
       target.path.depth() + LevelsBelow(*source.directory()) > kMaxDepth) {
     return Refuse(Code::kTreeTooDeep, {target.path.text(), std::to_string(kMaxDepth)});
   }
@@ -74,8 +73,7 @@ void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& ta
   if (source.is_file()) {
     MoveFile(tx, source.parent(), source.path.last(), *source.file, to, name);
   } else {
-    if (tx->limits().rules >= kSnapshotRules)
-      RaiseLevels(tx, to, target.depth(), LevelsBelow(*source.directory()) + 1);
+    RaiseLevels(tx, to, target.depth(), LevelsBelow(*source.directory()) + 1);
     MoveDirectory(tx, source.directory(), to, name);
   }
 }
@@ -110,9 +108,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   if (target.is_directory() && !source_is_root) {
     Path inside = target.path.Child(source.path.last());
     JFS_ASSIGN_OR_RETURN(target, Resolve(tx->tree(), tx->view(), call.root, std::move(inside)));
-    if (tx->limits().rules >= kExactRules) {
-      JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
-    }
+    JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
     JFS_RETURN_IF_REFUSED(CheckTraverse(call.caller, target, /*creating=*/true));
   }
   JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));

@@ -20,8 +20,6 @@ void SetName(Transaction* tx, NamespaceId id, const std::string& name) {
   std::erase(record.former_names, name);
   record.former_names.push_back(std::exchange(record.name, name));
   tx->rows().Replace(key, old_hash, EncodeRecord(record));
-  // An older version would create an empty namespace with the old name.
-  tx->RaiseFeatureLevel(kRenamesFeatureLevel);
   tx->MarkChanged();
 }
 

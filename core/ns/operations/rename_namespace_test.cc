@@ -106,11 +106,6 @@ TEST(RenameNamespaceTest, TheMirrorHasItAndOlderVersionsRefuseTheState) {
   RecoverFrom(mirror, 1, &random, &recovered);
   EXPECT_EQ(recovered.Tree(), "/d/");
   EXPECT_EQ(recovered.ns().FindNewName("test"), "prod");
-  for (const TestWorld* one : {&world, &recovered}) {
-    SchemaRecord schema;
-    ASSERT_TRUE(DecodeRecord(one->store().contents().at(MetaKey(MetaRow::kSchema)), &schema));
-    EXPECT_EQ(schema.feature_level, kRenamesFeatureLevel);
-  }
 }
 
 TEST(NamespaceRecordTest, HasOneEncoding) {

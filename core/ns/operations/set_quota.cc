@@ -52,7 +52,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
     features.type_quotas.erase(op.storage_type);
   } else {
     features.type_quotas[op.storage_type] = space;
-    tx->RaiseFeatureLevel(kExactFeatureLevel);
   }
   if (features == directory->features()) return Reply{};
   tx->tree().SetFeatures(directory, std::move(features));

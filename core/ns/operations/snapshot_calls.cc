@@ -143,7 +143,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Al
   Directory* const root = at.directory();
   if (root->snapshottable() == op.allow) return Reply{};
   if (op.allow) {
-    if (tx->limits().rules < kSnapshotRules) return Refuse(Code::kNotFinalized, {operation});
     JFS_RETURN_IF_REFUSED(CheckNotNested(tx, at));
     tx->snapshots().PutRoot(root->id, {}, &tx->rows());
   } else {

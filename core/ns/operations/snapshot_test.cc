@@ -19,7 +19,6 @@ namespace {
 class SnapshotTest : public testing::Test {
  protected:
   SnapshotTest() {
-    Do(SetLimits{.rules = kNewestRules});
     Do(OpenVolume{"file:///store", std::string(16, 'v'), 1});
     world_.Make("/d/ /out/");
     Do(AllowSnapshots{"/d"});
@@ -259,7 +258,7 @@ TEST_F(SnapshotTest, ListingPassesNewerEntriesInSlices) {
 }
 
 TEST_F(SnapshotTest, NoFloodPushesACallOutOfTheRetryCache) {
-  Do(SetLimits{.retry_cache_bytes = 10'000, .rules = kNewestRules});
+  Do(SetLimits{.retry_cache_bytes = 10'000});
   const std::string client(16, 'c');
   const Reply first = world_.Run(CreateSnapshot{"/d", "a"}, Superuser(), {client, 0});
   for (int call = 1; call <= 100; ++call)

@@ -73,7 +73,6 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBloc
     capture.block.object = object;
     capture.stored_bytes = capture.block.bytes;
   }));
-  if (object.has_extras()) tx->RaiseFeatureLevel(kExtentFeatureLevel);
   file->length += object.bytes - last->block.bytes;
   last->block.bytes = object.bytes;
   last->block.object = std::move(object);
@@ -122,7 +121,6 @@ absl::Status RecordForced(Transaction* tx, InodeId file, const BlockAt& at, uint
   }
   faults.Insert({at.block.id, stamp, {BlockFault::kIncomplete, file, at.index, bytes, tx->wall()}},
                 &tx->rows());
-  tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
   return absl::OkStatus();
 }
 
@@ -155,7 +153,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op)
   const uint32_t count = std::clamp<uint32_t>(op.count, 1, kMaxStamps);
   const uint64_t first = tx->NewGenerationStamp();
   tx->state().counters.next_stamp += count - 1;
-  if (count >= ReserveStamps::kLeastGap && tx->limits().rules >= kAuthorityRules) {
+  if (count >= ReserveStamps::kLeastGap) {
     RecordGap(tx, {tx->state().position(), first - 1, tx->LastGenerationStamp()});
   }
   if (op.count == ReserveStamps::kConfirmGaps) TrimGaps(tx);
@@ -292,7 +290,6 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op) {
   }
   if (op.fault == BlockFault::kNone) return Reply{};
   faults.Insert({op.block, op.stamp, {op.fault, op.file_id, at->index}}, &tx->rows());
-  tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
   tx->MarkChanged();
   return Reply{};
 }

@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/ns/api/feature_level.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/tree/resolve.h"
 
@@ -52,7 +51,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Is
     return Refuse(Code::kTooManyTokens, {call.caller.user, absl::StrCat(kMostTokensOfUser)});
   }
   tx->MarkChanged();
-  tx->RaiseFeatureLevel(kTokensFeatureLevel);
   const uint64_t now = state.counters.log_time_millis;
   Token token{.identifier = {.id = state.position().packed + 1,
                              .owner = op.owner,

@@ -32,8 +32,7 @@ absl::StatusOr<std::optional<Reply>> FindWritten(Transaction* tx, const CallCont
 
 // Returns the length that an open block gets if its writer reports `bytes`. A draining data server
 // may have stored bytes whose acknowledgement the writer has not seen.
-uint64_t AtLeastStored(Transaction* tx, const FileRecord& file, const Block& last, uint64_t bytes) {
-  if (tx->limits().rules < kAuthorityRules) return bytes;
+uint64_t AtLeastStored(const FileRecord& file, const Block& last, uint64_t bytes) {
   return std::max(bytes, std::min(last.bytes, StoredBytes(file, last)));
 }
 
@@ -120,7 +119,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Fs
   FileRecord file = at.file->record.file;
   if (!file.open_block_bytes) return Refuse(Code::kNoOpenBlock, {at.path});
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
-  const uint64_t bytes = AtLeastStored(tx, file, last->block, *op.last_block_length);
+  const uint64_t bytes = AtLeastStored(file, last->block, *op.last_block_length);
   CommitLastBlock(tx, &file, *last, bytes);
   file.open_block_bytes = bytes;
   UpdateFile(tx, at.parent, at.name, *at.file, file);
@@ -211,7 +210,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Up
   JFS_RETURN_IF_REFUSED(FindByBlock(tx, call, op.client_name, op.old_block, &at, &stored));
   const Block& old = stored.block;
   FileRecord file = at.file->record.file;
-  const uint64_t bytes = AtLeastStored(tx, file, old, op.new_block.bytes);
+  const uint64_t bytes = AtLeastStored(file, old, op.new_block.bytes);
   // The new stamp must have been given out after the old one, and the block must not get shorter.
   if (op.new_block.id != old.id || op.new_block.generation_stamp <= old.generation_stamp ||
       op.new_block.generation_stamp > tx->LastGenerationStamp() || bytes < old.bytes) {

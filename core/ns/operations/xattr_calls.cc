@@ -75,14 +75,12 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   if (at.is_directory() && name == UnreadableBySuperuser()) {
     return Refuse(Code::kXAttrOnlyOnFile, {PrefixedName(name)});
   }
-  if (EnforcesZones(tx->state())) {
-    // HDFS lets a superuser replace or remove keys, which a migration has to follow.
-    const bool guarded = old && !tx->state().IsMigrating(call.root);
-    JFS_RETURN_IF_REFUSED(CheckKeyXAttr(at, op.xattr, guarded ? old->value : ""));
-    if (name == ZoneXAttrName()) {
-      JFS_ASSIGN_OR_RETURN(const auto listed, ReadReencryption(tx->view(), InodeOf(at)));
-      if (listed.hash == 0) WriteReencryption(tx, InodeOf(at), listed);
-    }
+  // HDFS lets a superuser replace or remove keys, which a migration has to follow.
+  const bool guarded = old && !tx->state().IsMigrating(call.root);
+  JFS_RETURN_IF_REFUSED(CheckKeyXAttr(at, op.xattr, guarded ? old->value : ""));
+  if (name == ZoneXAttrName()) {
+    JFS_ASSIGN_OR_RETURN(const auto listed, ReadReencryption(tx->view(), InodeOf(at)));
+    if (listed.hash == 0) WriteReencryption(tx, InodeOf(at), listed);
   }
   PutXAttr(tx, at, op.xattr, old);
   return Reply{};
@@ -102,11 +100,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   JFS_ASSIGN_OR_RETURN(const std::optional<XAttrRow> old,
                        ReadXAttr(tx->view(), InodeOf(at), op.name));
   if (!old) return Refuse(Code::kXAttrNotRemoved, {});
-  if (EnforcesZones(tx->state())) {
-    if (op.name == ZoneXAttrName()) return Refuse(Code::kKeyPermanent, {"encryption zone"});
-    if (op.name == EdekXAttrName() && !tx->state().IsMigrating(call.root))
-      return Refuse(Code::kKeyPermanent, {"file encryption"});
-  }
+  if (op.name == ZoneXAttrName()) return Refuse(Code::kKeyPermanent, {"encryption zone"});
+  if (op.name == EdekXAttrName() && !tx->state().IsMigrating(call.root))
+    return Refuse(Code::kKeyPermanent, {"file encryption"});
   DropXAttr(tx, at, op.name, *old);
   return Reply{};
 }

@@ -26,7 +26,6 @@ absl::StatusOr<std::optional<Reply>> WalkToZone(Transaction* tx, const CallConte
                                                 Resolved* at, ZoneAt* zone) {
   if (!call.caller.superuser)
     return Refuse(Code::kSuperuserRequired, {call.caller.user, operation});
-  if (tx->limits().rules < kZoneRules) return Refuse(Code::kNotFinalized, {operation});
   JFS_RETURN_IF_REFUSED(
       Walk(tx->state(), tx->view(), call.caller, call.root, path, Purpose::kChange, operation, at));
   if (!at->exists()) return Refuse(Code::kInodeNotFound, {at->path.text()});

@@ -295,19 +295,10 @@ class Checker {
     }
     if (branches.size() > 1) findings_.Add("the volumes are of ", branches.size(), " branches");
     if (rows_.holds > HoldTable::kMaxHolds) findings_.Add("there are ", rows_.holds, " holds");
-    const bool any = !bound.empty() || rows_.holds != 0 || rows_.faults != 0;
-    if (any && rows_.schema && rows_.schema->feature_level < kOwnershipFeatureLevel) {
-      findings_.Add("there are bound volumes, holds or faults at feature level ",
-                    rows_.schema->feature_level);
-    }
   }
 
   void CheckRetryRows() {
     if (!rows_.counters || rows_.remembered.empty()) return;
-    if (rows_.retry_bytes > rows_.limits.retry_cache_bytes && rows_.limits.rules < kSnapshotRules) {
-      findings_.Add("retry rows take ", rows_.retry_bytes, " bytes, the limit is ",
-                    rows_.limits.retry_cache_bytes);
-    }
     if (rows_.last_retry_time > rows_.counters->log_time_millis) {
       findings_.Add("a retry row is younger than log time");
     }

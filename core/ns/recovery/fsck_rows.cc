@@ -143,7 +143,6 @@ class RowReader {
   bool FaultRowOf(std::string_view key, std::string_view value) {
     const std::optional<FaultRow> row = DecodeFaultRow(key, value);
     if (!row) return false;
-    ++rows_.faults;
     if (rows_.kept_stamps.contains(row->stamp)) return true;
     const auto owner = rows_.block_owners.find(row->block);
     const bool exists = owner != rows_.block_owners.end();

@@ -89,7 +89,7 @@ struct Rows {
   std::set<uint64_t> object_stamps;   // of objects that blocks need
   std::set<uint32_t> object_volumes;  // of these, and of dead objects
   std::map<uint32_t, VolumeRecord> volumes;
-  uint64_t holds = 0, faults = 0;
+  uint64_t holds = 0;
   SnapshotAudit snapshots;
   std::set<uint64_t> kept_stamps;               // of objects that only snapshots need
   std::map<InodeId, SnapshotUsage> kept_usage;  // by root

@@ -76,7 +76,7 @@ TEST_F(JournalReplayerTest, IsTheSameStateAfterEveryRow) {
   Random random(1);
   SetLimits limits;
   limits.retry_cache_millis = 60'000;
-  limits.retry_cache_bytes = 20'000;
+  limits.retry_cache_millis = 20'000;
   master_.Run(limits);
   Known known;
   uint64_t remembered = 0;

@@ -102,7 +102,6 @@ class Parser {
   void BlockIds(const Block& block) {
     Ids({block.id, block.generation_stamp, block.object.stamp});
     for (const Extent& extent : block.object.base) Ids({extent.stamp});
-    if (block.object.has_extras()) out_.feature_level = kExtentFeatureLevel;
   }
 
   void ParseBlock() {
@@ -126,10 +125,8 @@ class Parser {
   void ParseVolume() {
     uint32_t number = 0;
     Key(ParseVolumeKey(key_, &number));
-    // An older version would lose the contents.
-    out_.feature_level = kContentsFeatureLevel;
     VolumeRecord record;
-    if (Value(&record) && record.bound()) out_.feature_level = kOwnershipFeatureLevel;
+    Value(&record);
   }
 
   void ParseFault() {
@@ -140,7 +137,6 @@ class Parser {
     FaultRecord record;
     if (!Value(&record)) return;
     Ids({record.file_id});
-    out_.feature_level = kOwnershipFeatureLevel;
   }
 
   void ParseHold() {
@@ -149,7 +145,6 @@ class Parser {
     HoldRecord record;
     if (!Value(&record)) return;
     Ids({record.next_block, record.next_stamp});
-    out_.feature_level = record.millis != 0 ? kAuthorityFeatureLevel : kOwnershipFeatureLevel;
   }
 
   void ParseDirectory() {
@@ -159,9 +154,6 @@ class Parser {
     DirectoryRecord record;
     if (!Value(&record)) return;
     Ids({record.parent});
-    if (!record.features.type_quotas.empty()) out_.feature_level = kExactFeatureLevel;
-    if (record.features.policy != StoragePolicy::kNone) out_.feature_level = kPolicyFeatureLevel;
-    if (record.features.extra_levels != 0) out_.feature_level = kSnapshotFeatureLevel;
   }
 
   void ParseEntry() {
@@ -173,7 +165,6 @@ class Parser {
     if (record.type == FileType::kDirectory) return Ids({record.directory});
     out_.file = record.file.id;
     Ids({record.file.id});
-    if (record.file.policy != StoragePolicy::kNone) out_.feature_level = kPolicyFeatureLevel;
     for (const Block& block : record.file.inline_blocks) BlockIds(block);
   }
 
@@ -183,8 +174,6 @@ class Parser {
     NamespaceRecord record;
     if (!Value(&record)) return;
     Ids({record.root});
-    if (!record.former_names.empty()) out_.feature_level = kRenamesFeatureLevel;
-    if (!record.settings.empty()) out_.feature_level = kAuthorityFeatureLevel;
   }
 
   void ParseOpenFile() {
@@ -203,9 +192,7 @@ class Parser {
     Value(&record);
   }
 
-  // A state with traces of snapshots always has their header row, which sets the level.
   void ParseSnapshotRow() {
-    out_.feature_level = kSnapshotFeatureLevel;
     if (value_ && !SnapshotAudit().Add(key_, *value_)) Fail("cannot be decoded");
   }
 
@@ -214,15 +201,15 @@ class Parser {
     Key(ParseInodeKey(key_, Prefix::kMigration, &file));
     Migration migration;
     UnfinishedFile unfinished;
-    if (file == 0 ? Value(&migration) : Value(&unfinished))
-      out_.feature_level = kMigrationFeatureLevel;
+    out_.is_migration = file == 0 ? Value(&migration) : Value(&unfinished);
   }
 
   void ParseZone() {
     InodeId root = 0;
     Key(ParseInodeKey(key_, Prefix::kZone, &root));
     Ids({root});
-    if (Reencryption record; Value(&record)) out_.feature_level = kZoneFeatureLevel;
+    Reencryption record;
+    Value(&record);
   }
 
   void ParseReserved() {

@@ -22,8 +22,7 @@ struct LoadedRow {
   InodeId directory = 0;
   std::string_view name;
   std::optional<InodeId> file;
-  // The first feature level that can have this row.
-  uint64_t feature_level = kFirstFeatureLevel;
+  bool is_migration = false;  // the row belongs to a migration
 };
 
 // Parses a row from a mirror of this lineage. A row without a value is one that was removed. It is

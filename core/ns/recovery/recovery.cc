@@ -151,7 +151,7 @@ absl::Status Load(Transaction* tx, const LoadRows::Row& row, const LoadedRow& pa
       JFS_RETURN_IF_ERROR(places.Put(*parsed.file, parsed.directory, parsed.name));
     }
   }
-  tx->RaiseFeatureLevel(parsed.feature_level);
+  if (parsed.is_migration) tx->RaiseFeatureLevel(kMigrationFeatureLevel);
   const uint64_t old_hash = found ? RowHash(row.key, old) : 0;
   if (row.value) {
     tx->rows().Replace(row.key, old_hash, *row.value);
@@ -237,8 +237,6 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginRecovery& op) {
   recovery.source = op;
   state.loaded_keys.emplace(op.files);
   tx->WriteRecovery();
-  // An older version would not notice that the tree is incomplete.
-  tx->RaiseFeatureLevel(FeatureLevelOf(op));
   return Reply{};
 }
 
@@ -324,7 +322,6 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
   // Until the mirror reports its floor, all earlier moments count as retained.
   if (!source.slot.empty()) state.outbox.SetFloor(0);
-  if (state.outbox.record().whole) tx->RaiseFeatureLevel(kWholeFeatureLevel);
   state.recovery = RecoveryRecord{};
   tx->WriteRecovery();
   tx->FollowOutbox();

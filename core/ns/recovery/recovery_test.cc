@@ -88,24 +88,6 @@ TEST(BeginRecoveryTest, WhatNoMirrorCanBe) {
   }
 }
 
-TEST(BeginRecoveryTest, OlderVersionsMayNotOpenTheStore) {
-  for (const bool schema_row_first : {false, true}) {
-    TestWorld world{TestWorld::Empty{}};
-    if (schema_row_first) world.Run(Advance{});
-    world.Run(MirrorOf("/d/").Source(1));
-    SchemaRecord schema;
-    ASSERT_TRUE(DecodeRecord(world.store().contents().at(MetaKey(MetaRow::kSchema)), &schema));
-    EXPECT_EQ(schema.version, SchemaRecord::kVersion);
-    EXPECT_EQ(schema.feature_level, kRecoveryFeatureLevel);
-    world.Reopen();
-    EXPECT_EQ(world.Findings(), "");
-  }
-  TestWorld ordinary;
-  SchemaRecord schema;
-  ASSERT_TRUE(DecodeRecord(ordinary.store().contents().at(MetaKey(MetaRow::kSchema)), &schema));
-  EXPECT_EQ(schema.feature_level, kFirstFeatureLevel);
-}
-
 // ---- Read-only ----
 
 TEST(RecoveryModeTest, EveryMutationIsRefusedAndNoneRemembered) {

@@ -252,13 +252,14 @@ struct BlockLayout {
 struct LimitsLayout {
   static void Fields(auto& a, auto& self) {
     SetLimits::FirstFields(a, self);
-    const bool has_rules = a.Tail(self.rules != kFirstRules || self.site != SitePolicy());
-    a.Assign(self.rules, kFirstRules);
-    if (has_rules) a(self.rules);
-    if (self.rules >= kSnapshotRules) a(self.max_snapshots, self.event_bytes);
+    // Rows from before kVersion040 end earlier.
+    const bool has_version = a.Tail(self.version != 0 || self.site != SitePolicy());
+    a.Assign(self.version, 0u);
+    if (has_version) a(self.version);
+    if (self.version >= 5) a(self.max_snapshots, self.event_bytes);
     const bool has_site = a.Tail(self.site != SitePolicy());
     if (has_site) a(self.site);
-    a.Require(has_site ? self.site != SitePolicy() : has_rules == (self.rules != kFirstRules));
+    a.Require(has_site ? self.site != SitePolicy() : has_version == (self.version != 0));
   }
 };
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "core/ns/api/feature_level.h"
+#include "core/ns/api/cluster_version.h"
 #include "core/ns/api/reply.h"
 #include "core/ns/api/request.h"
 
@@ -77,7 +77,7 @@ struct DirectCounts {
 };
 
 // A directory is created at most kMaxNewDepth levels deep. Renames can take it down to kMaxDepth,
-// which bounds every walk to the root. Both hold from kSnapshotRules on.
+// which bounds every walk to the root. Trees from before 0.4.0 can be deeper.
 inline constexpr uint32_t kMaxNewDepth = 1000, kMaxDepth = 2000;
 
 // Attributes that only few directories have.
@@ -170,7 +170,7 @@ struct HoldRecord {
   BlockId next_block = 0;
   uint64_t next_stamp = 0;
   WallMillis expires;
-  // From kAuthorityRules on: its duration, and in which lineage and at which log time it began.
+  // Its duration, and in which lineage and at which log time it began. 0 in rows of 0.3.0.
   uint64_t millis = 0;
   uint16_t lineage = 0;
   uint64_t log_time_millis = 0;
@@ -236,8 +236,8 @@ struct PendingDeleteRecord {
 struct SchemaRecord {
   static constexpr uint8_t kVersion = 3;
   uint8_t version = kVersion;
-  // Which rows and commands can occur. A command that creates something new raises the level.
-  uint64_t feature_level = kFirstFeatureLevel;
+  // Keeps older releases from opening the state. See cluster_version.h.
+  uint64_t feature_level = kNewestVersion;
 };
 
 struct CountersRecord {
@@ -255,8 +255,8 @@ struct CountersRecord {
   // These two stay 0 until a volume is bound.
   uint64_t lineage_began_millis = 0;  // in log time
   BlockId highest_moved_block = 0;    // that a concat has moved to another file
-  // From kSnapshotRules on: the packed position of the newest event, or of a later moment before
-  // which events are unknown; and the bytes that the event log has ever had.
+  // The packed position of the newest event, or of a later moment before which events are unknown;
+  // and the bytes that the event log has ever had.
   uint64_t last_event = 0, event_bytes = 0;
 
   static void Fields(auto& a, auto& self) {

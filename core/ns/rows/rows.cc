@@ -41,11 +41,15 @@ absl::Status CheckSchema(const kv::View& view) {
         "the state has schema version ", static_cast<int>(schema.version),
         ", this version of the software reads only ", static_cast<int>(SchemaRecord::kVersion)));
   }
-  if (schema.feature_level > kKnownFeatureLevel) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("the state has feature level ", schema.feature_level,
-                     ", this version of the software knows only ", kKnownFeatureLevel,
-                     "; start the newer version again"));
+  if (schema.feature_level > kNewestVersion) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "the state has cluster version ", schema.feature_level, ", this release knows only ",
+        kNewestVersion, "; start the newer version again"));
+  }
+  if (schema.feature_level < kFeatureLevel040) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "the state is older than a finalized release 0.4.0. ", kUpgradeAdvice,
+        ". If the other masters are upgraded already, run 'nameraft master reset' here instead"));
   }
   return absl::OkStatus();
 }

@@ -52,7 +52,8 @@ absl::StatusOr<std::optional<Hashed<Record>>> ReadRecord(const kv::View& view,
   return row;
 }
 
-// Returns FailedPrecondition if a newer version has written the state.
+// Returns FailedPrecondition if a newer release has written the state, or if it is older than
+// kVersion040.
 absl::Status CheckSchema(const kv::View& view);
 
 using EntryRow = Hashed<EntryRecord>;

@@ -31,7 +31,7 @@ class HoldTable {
   // Adds or replaces a hold, and removes all that have expired, which may include this one.
   void Put(uint64_t id, const HoldRecord& hold, const CountersRecord& now, RowWriter* rows);
   void Clear(RowWriter* rows);
-  // Converts the holds from before kAuthorityRules, which end by the wall clock.
+  // Converts the holds of release 0.3.0, which end by the wall clock.
   void MoveToLogTime(const CountersRecord& now, RowWriter* rows);
 
   // By id, with expired ones.

@@ -67,13 +67,4 @@ absl::Status RetryCache::Expire(const kv::View& view, uint64_t now_millis, uint6
   return absl::OkStatus();
 }
 
-absl::Status RetryCache::EvictTo(const kv::View& view, uint64_t limit, uint64_t now_millis,
-                                 RowWriter* rows) {
-  while (totals().bytes > limit) {
-    JFS_ASSIGN_OR_RETURN(evicted_age_millis_, OldestAge(view, now_millis));
-    JFS_RETURN_IF_ERROR(RemoveOldest(view, rows));
-  }
-  return absl::OkStatus();
-}
-
 }  // namespace jfs::ns

@@ -18,7 +18,9 @@
 namespace jfs::ns {
 
 // Remembers calls and their replies. The rows have the key (log index, number of the command in its
-// entry), so that they are written and removed in order. Memory has only the oldest few.
+// entry), so that they are written and removed in order. Memory has only the oldest few. Rows go
+// only by their age: with a limit in bytes, one busy user could make the retries of others run
+// twice.
 //
 // `view` must show all that was written to `rows`. Statuses are read errors or corrupt rows.
 class RetryCache {
@@ -37,13 +39,8 @@ class RetryCache {
   // Removes the rows of commands that were applied at least `keep_millis` of log time ago.
   absl::Status Expire(const kv::View& view, uint64_t now_millis, uint64_t keep_millis,
                       RowWriter* rows);
-  // Removes the oldest rows until at most `limit` bytes are left.
-  absl::Status EvictTo(const kv::View& view, uint64_t limit, uint64_t now_millis, RowWriter* rows);
 
   const RetryTotals& totals() const { return index_.totals(); }
-  // Returns how old, in log time, the last row was that the byte limit pushed out. 0: none since
-  // the process started.
-  uint64_t evicted_age_millis() const { return evicted_age_millis_; }
 
  private:
   static constexpr size_t kIndexRowsPerWindow = 16;
@@ -62,7 +59,6 @@ class RetryCache {
   std::deque<Entry> oldest_;  // the first rows, without a gap
   std::string newest_key_;    // of the last Insert, for its preconditions
   uint64_t newest_millis_ = 0;
-  uint64_t evicted_age_millis_ = 0;
 };
 
 }  // namespace jfs::ns

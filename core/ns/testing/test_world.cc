@@ -9,7 +9,9 @@
 #include "core/base/check.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/api/error_text.h"
+#include "core/ns/rows/index_rows.h"
 #include "core/ns/rows/mirror_record.h"
+#include "core/ns/rows/rows.h"
 
 namespace jfs::ns {
 namespace {
@@ -64,6 +66,15 @@ TestWorld::TestWorld(SetMirror mirror) {
   Reopen();
   Run(mirror);
   Run(CreateNamespace{"test"});
+}
+
+void TestWorld::ReplaceRow(const std::string& key, const std::string& value) {
+  IndexSummary summary = RequireSummary(store_).value();
+  kv::WriteBatch batch;
+  RowWriter(&batch, &summary.state_hash, nullptr)
+      .Replace(key, RowHash(key, store_.contents().at(key)), value);
+  WriteHashAndSummary(summary, &batch);
+  CHECK(store_.Write(batch).ok());
 }
 
 void TestWorld::Reopen() {

@@ -52,6 +52,8 @@ class TestWorld {
   // Returns the rows of the tree, which are those that a mirror has.
   kv::MemoryStore::Map TreeRows() const;
 
+  // Changes a row and the state hash, as if another release had written it. Call Reopen then.
+  void ReplaceRow(const std::string& key, const std::string& value);
   // Drops the memory and rebuilds it from the rows.
   void Reopen();
   // Returns the findings of fsck, one a line. Empty means that all is well.

@@ -6,7 +6,6 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "core/ns/api/feature_level.h"
 #include "core/ns/api/refusal.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/tree/reserved_path.h"
@@ -19,8 +18,7 @@ absl::StatusOr<Path> TranslateReserved(const State& state, const kv::View& view,
                                        const Directory* root, const Path& asked,
                                        std::optional<Reply>* refused) {
   JFS_ASSIGN_OR_RETURN(Path path, PathBehind(state.tree, view, root, asked, refused));
-  if (!IsRaw(asked) || !IsByInodeId(path) || state.schema.feature_level < kZoneFeatureLevel)
-    return path;
+  if (!IsRaw(asked) || !IsByInodeId(path)) return path;
   return PathBehind(state.tree, view, root, path, refused);
 }
 

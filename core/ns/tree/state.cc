@@ -309,11 +309,8 @@ ClusterMode State::DescribeClusterMode() const {
   ClusterMode cluster_mode{
       .branch = Branch(),
       .last_stamp = WithLineage(counters.lineage, counters.next_stamp - 1),
-      .finalized = limits.rules >= kAuthorityRules,
       .mirrored = (outbox.record().state != MirrorState::kOff && !outbox.record().foreign) ||
                   holds.InheritedMillis(counters) > 0,
-      .extents = limits.rules >= kExtentRules,
-      .snapshots = limits.rules >= kSnapshotRules,
       .captures = snapshots.header().captures > 0};
   if (counters.safe_mode) cluster_mode.kind = ClusterMode::Kind::kSafeMode;
   if (authority.superseded) cluster_mode.kind = ClusterMode::Kind::kSuperseded;
@@ -446,7 +443,7 @@ void Transaction::Touch(Directory* directory) {
 
 void Transaction::TouchEntries(Directory* directory) {
   if (!source_time_.has_value()) {
-    directory->mtime = limits().rules >= kExactRules ? std::max(directory->mtime, wall()) : wall();
+    directory->mtime = std::max(directory->mtime, wall());
   } else if (wall().value != 0) {
     directory->mtime = LaterOnSource(wall(), directory->mtime);
   }
@@ -496,14 +493,12 @@ void Transaction::RemoveTreeRow(const SnapshotSet& snapshot_set, std::string_vie
 }
 
 void Transaction::AddEvent(const Directory* directory, FileEvent&& event) {
-  if (limits().rules < kSnapshotRules || state_.IsMigrating(directory)) return;
+  if (state_.IsMigrating(directory)) return;
   event.ns = tree().NamespaceOf(directory);
   state_.events.Add(std::move(event));
 }
 
-void Transaction::RestartEvents() {
-  if (limits().rules >= kSnapshotRules) state_.events.Restart(&state_.counters, &rows_);
-}
+void Transaction::RestartEvents() { state_.events.Restart(&state_.counters, &rows_); }
 
 absl::Status Transaction::ChargeSnapshots() {
   for (const auto& charge : kept_.TakeCharges()) {
@@ -541,8 +536,6 @@ void Transaction::PutVolume(uint32_t number, VolumeRecord record) {
   const auto old = state_.volumes.find(number);
   const uint64_t hash = old == state_.volumes.end() ? 0 : RowHash(key, EncodeRecord(old->second));
   rows_.Replace(key, hash, EncodeRecord(record));
-  // An older version would lose the objects, or delete those of another cluster.
-  RaiseFeatureLevel(record.bound() ? kOwnershipFeatureLevel : kContentsFeatureLevel);
   state_.volumes[number] = std::move(record);
   MarkChanged();
 }
@@ -555,7 +548,6 @@ void Transaction::PutSettings(Settings settings) {
   const uint64_t hash = RowHash(key, EncodeRecord(record));
   record.settings = std::move(settings);
   rows_.Replace(key, hash, EncodeRecord(record));
-  RaiseFeatureLevel(kAuthorityFeatureLevel);
 }
 
 bool Transaction::TakeChanged() { return std::exchange(changed_, false); }
@@ -594,7 +586,6 @@ void Transaction::SetAuthority(AuthorityRecord record) {
   ++record.changes;
   state_.authority = std::move(record);
   WriteAuthority();
-  RaiseFeatureLevel(kAuthorityFeatureLevel);
 }
 
 void Transaction::WriteAuthority() {
@@ -602,11 +593,26 @@ void Transaction::WriteAuthority() {
                                             EncodeRecord(state_.authority));
 }
 
+void Transaction::PutLimits(SetLimits limits) {
+  // The leader may have proposed them before a FinalizeUpgrade was applied.
+  if (!state_.is_new()) limits.version = std::max(limits.version, state_.limits.version);
+  if (state_.limits == limits) return;
+  state_.limits = std::move(limits);
+  const uint64_t level = std::max(state_.limits.version, kFeatureLevel040);
+  if (state_.is_new()) {
+    state_.schema.feature_level = level;  // Finish writes both rows
+    return;
+  }
+  RaiseFeatureLevel(level);
+  state_.limits_row_hash =
+      rows_.Replace(MetaKey(MetaRow::kLimits), state_.limits_row_hash, EncodeRecord(state_.limits));
+}
+
 void Transaction::RaiseFeatureLevel(uint64_t level) {
   if (state_.schema.feature_level >= level) return;
   state_.schema.feature_level = level;
   // Before the first Finish there is no row to replace. That Finish will write this value.
-  if (state_.schema_row_hash == 0) return;
+  if (state_.is_new()) return;
   state_.schema_row_hash =
       rows_.Replace(MetaKey(MetaRow::kSchema), state_.schema_row_hash, EncodeRecord(state_.schema));
 }
@@ -647,7 +653,7 @@ absl::Status Transaction::Finish() {
   // The journal needs every entry, also if it has changed nothing in the tree.
   if (whole && state_.counters.sequence < first_sequence_) ++state_.counters.sequence;
   // A master that begins with the mirror and the end of the journal finds these rows there.
-  if (whole || state_.schema_row_hash == 0) {
+  if (whole || state_.is_new()) {
     state_.schema_row_hash = rows_.Replace(MetaKey(MetaRow::kSchema), state_.schema_row_hash,
                                            EncodeRecord(state_.schema));
     state_.limits_row_hash = rows_.Replace(MetaKey(MetaRow::kLimits), state_.limits_row_hash,

@@ -155,8 +155,9 @@ struct State {
   // Returns how many files `holder` has open in directories that are not deleted.
   uint64_t CountOpenFiles(const std::string& holder) const;
 
-  // Returns whether a volume is bound to a namespace. Only from then on do the commands of earlier
-  // builds follow the rules of kOwnershipFeatureLevel, so that old logs give the same state.
+  // As in Namespace.
+  bool is_new() const { return schema_row_hash == 0; }
+  // Returns whether a volume is bound to a namespace.
   bool Bound() const;
   // As in Namespace.
   const Settings& settings() const;
@@ -277,8 +278,10 @@ class Transaction {
   void WriteRecovery();
   // Replaces state().authority and its row, if they differ.
   void SetAuthority(AuthorityRecord record);
-  // Raises the feature level of the state. Call it when the state gets something that only versions
-  // with this level know.
+  // Replaces limits() and its row, and with them sets or raises the cluster version.
+  void PutLimits(SetLimits limits);
+  // Raises SchemaRecord::feature_level. Only kMigrationFeatureLevel needs this, in a cluster that
+  // must still have the same rows as release 0.4.0.
   void RaiseFeatureLevel(uint64_t level);
 
   // Writes the rest, and ends the transaction. A status is a read error.

@@ -203,8 +203,7 @@ absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::
   if (caller.bypasses_permissions() || !at.is_directory()) return std::nullopt;
   std::optional<SubtreeVerdict> found = verdict;
   if (verdict.top != at.directory()->id || verdict.snapshot != at.snapshot_id()) {
-    const bool bounded = verdict.top != 0 || (kind == SubtreeCheck::Kind::kRemove &&
-                                              state.limits.rules >= kIsolationRules);
+    const bool bounded = verdict.top != 0 || kind == SubtreeCheck::Kind::kRemove;
     SubtreeCheck check(kind, caller, at);
     JFS_ASSIGN_OR_RETURN(
         found,

@@ -32,7 +32,7 @@ class SubtreeCheck {
     kUsage,    // READ_EXECUTE on each directory, and sticky bits
     kSummary,  // READ_EXECUTE on each directory
   };
-  // Under kIsolationRules, a command without a verdict checks at most this many rows.
+  // A command without a verdict checks at most this many rows.
   static constexpr uint64_t kMaxRowsInCommand = 1024;
 
   SubtreeCheck(Kind kind, Caller caller, InodeId top)

@@ -72,9 +72,6 @@ TEST(SubtreeCheckTest, ACommandWithoutAVerdictChecksOnlySoMuch) {
   for (uint64_t i = 0; i <= SubtreeCheck::kMaxRowsInCommand; ++i) {
     world.Run(Mkdirs{.path = jfs::Concat("/p/t/", i)}, User("alice"));
   }
-  EXPECT_EQ(world.Run(Delete{"/p/t"}, User("alice")).code, Code::kDirectoryNotEmpty)
-      << "the old rules have no limit";
-  world.Run(FinalizeUpgrade{});
   const CallId call{.client = "0123456789abcdef", .call = 1};
   EXPECT_EQ(world.Run(Delete{"/p/t", true}, User("alice"), call).code, Code::kSubtreeNotChecked);
   EXPECT_EQ(world.Run(Delete{"/p/t", true, {IdOf(world, "/p")}}, User("alice"), call).code,

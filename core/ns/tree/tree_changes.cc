@@ -206,7 +206,7 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
     Directory* const parent = at->directories.back();
     const std::string_view name = at->path.name(i);
     // A path by inode id is shorter than the one that it stands for.
-    if (i >= kMaxNewDepth && tx->limits().rules >= kSnapshotRules)
+    if (i >= kMaxNewDepth)
       return Refuse(Code::kTreeTooDeep, {at->path.Prefix(i), std::to_string(kMaxNewDepth)});
     JFS_RETURN_IF_REFUSED(CheckNewName(tx->limits(), at->path, i, parent));
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), parent, {.names = 1}));

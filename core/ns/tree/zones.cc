@@ -30,10 +30,6 @@ absl::StatusOr<ZoneAt> FindZone(const State& state, const kv::View& view, const 
   return FindZone(view, state.tree.FindCached(at.snapshot->root())->parent);
 }
 
-absl::StatusOr<ZoneAt> FindEnforcedZone(Transaction* tx, const Directory* directory) {
-  return FindZone(tx->view(), EnforcesZones(tx->state()) ? directory : nullptr);
-}
-
 absl::StatusOr<std::optional<Edek>> ReadEdek(const kv::View& view, const FileRecord& file) {
   if (file.xattr_count == 0) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(const std::optional<XAttrRow> row,
@@ -74,9 +70,9 @@ absl::StatusOr<std::optional<Reply>> CheckNewEdek(Transaction* tx, const ZoneAt&
 
 absl::StatusOr<std::optional<Reply>> CheckSameZone(Transaction* tx, const Resolved& source,
                                                    const Resolved& target) {
-  JFS_ASSIGN_OR_RETURN(const ZoneAt from, FindEnforcedZone(tx, source.parent()));
+  JFS_ASSIGN_OR_RETURN(const ZoneAt from, FindZone(tx->view(), source.parent()));
   JFS_ASSIGN_OR_RETURN(const ZoneAt to,
-                       FindEnforcedZone(tx, target.directories[target.ancestor_depth()]));
+                       FindZone(tx->view(), target.directories[target.ancestor_depth()]));
   if (from.root == to.root || tx->state().IsMigrating(source.parent())) return std::nullopt;
   const std::string& path = source.path.text();
   if (to.root == nullptr) return Refuse(Code::kZoneBorder, {path, "from an encryption zone"});

@@ -25,14 +25,6 @@ struct ZoneAt {
 absl::StatusOr<ZoneAt> FindZone(const kv::View& view, const Directory* directory);
 absl::StatusOr<ZoneAt> FindZone(const State& state, const kv::View& view, const Resolved& at);
 
-// Reads always know zones. Commands do only if all masters can, since earlier releases have stored
-// the same attributes without a meaning.
-inline bool EnforcesZones(const State& state) {
-  return state.schema.feature_level >= kZoneFeatureLevel;
-}
-// Like FindZone, but finds none unless EnforcesZones.
-absl::StatusOr<ZoneAt> FindEnforcedZone(Transaction* tx, const Directory* directory);
-
 absl::StatusOr<std::optional<Edek>> ReadEdek(const kv::View& view, const FileRecord& file);
 
 // Fills in `in_zone` and `encryption` for a file below `zone`.

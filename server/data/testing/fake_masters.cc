@@ -92,9 +92,14 @@ void FakeMasters::SetVolumes(std::vector<ns::VolumeInfo> volumes) {
   manager_.SetVolumes(volumes_);
 }
 
-void FakeMasters::Finalize() {
+void FakeMasters::UpdatePipeline(ns::BlockId block, uint64_t generation_stamp,
+                                 const std::string& writers) {
   const std::lock_guard lock(mutex_);
-  finalized_ = true;
+  ns::BlockState& state = blocks_.at(block);
+  state.block.generation_stamp = generation_stamp;
+  state.writers = writers;
+  // A server that shuts down stores its open blocks.
+  if (stored_.contains(block)) stored_[block].generation_stamp = generation_stamp;
 }
 
 void FakeMasters::Recover(uint64_t floor) {
@@ -176,11 +181,6 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
   jindo::DataServerMessageProto out;
   blocks::MasterResponse response = manager_.Respond(in, reply, net::EventLoop::Now());
   response.oldest_retained = oldest_retained_;
-  if (finalized_) {
-    response.cluster_mode->finalized = response.cluster_mode->extents = true;
-    if (std::holds_alternative<ns::BlockState>(reply.value))
-      response.value = std::get<ns::BlockState>(reply.value);
-  }
   out.set_encoded(blocks::EncodeMasterResponse(response));
   return out.SerializeAsString();
 }
@@ -207,8 +207,8 @@ ns::Value FakeMasters::Do(const ns::ReserveStamps& call) {
 }
 
 ns::Value FakeMasters::Do(const ns::StoreBlock& call) {
-  stored_[call.block] = call;
   const ns::Object object = blocks_[call.block].block.object.ExtendedBy(call.object);
+  (stored_[call.block] = call).object = object;
   blocks_[call.block] = {.file_id = call.file_id,
                          .ns = kNamespace,
                          .block = {call.block, call.generation_stamp, object.bytes, object},
@@ -237,7 +237,7 @@ ns::Value FakeMasters::Do(const ns::EndBlockRecovery& call) {
   state.open = state.recovering = false;
   state.writers.clear();
   if (!call.object.exists()) return {};
-  state.block.object = call.object;
+  state.block.object = recovered_[call.block].object = state.block.object.ExtendedBy(call.object);
   state.block.bytes = call.object.bytes;
   return {};
 }

@@ -65,13 +65,13 @@ class FakeMasters : public rpc::CallHandler {
   uint64_t cluster();
   std::vector<ns::VolumeInfo> volumes();
   void SetVolumes(std::vector<ns::VolumeInfo> volumes);
-  // Follows the newest rules from now on.
-  void Finalize();
   // Begins the next lineage, with a mirror that retains the moments from `floor` on. The sequence
   // is always 100.
   void Recover(uint64_t floor);
   // Returns a generation stamp. A test may use the next 100, too.
   uint64_t NewStamp();
+  // Does what a client asks for once it has recovered its pipeline.
+  void UpdatePipeline(ns::BlockId block, uint64_t generation_stamp, const std::string& writers);
   // Adds or replaces a block. storeBlock and endBlockRecovery change it, too.
   void SetBlock(const ns::BlockState& state);
   ns::BlockState block(ns::BlockId id);
@@ -98,6 +98,7 @@ class FakeMasters : public rpc::CallHandler {
   ns::Value Do(const ns::ReserveStamps& call);
   ns::Value Do(const ns::StoreBlock& call);
   ns::Value Do(const ns::FindBlock& call);
+  ns::Value Do(const ns::FindExtent& call) { return Do(ns::FindBlock{call.file_id, call.block}); }
   ns::Value Do(const blocks::Poll& call);
   ns::Value Do(const ns::EndBlockRecovery& call);
   ns::Value Do(const ns::ListDeadObjects& call);
@@ -116,7 +117,6 @@ class FakeMasters : public rpc::CallHandler {
   std::map<std::string, Held, std::less<>> held_;
   blocks::BlockManager manager_;
   std::vector<ns::VolumeInfo> volumes_;
-  bool finalized_ = false;
   uint16_t lineage_ = 1;
   ns::Position oldest_retained_ = {UINT64_MAX};
   uint64_t next_stamp_ = 5000;

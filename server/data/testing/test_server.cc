@@ -22,11 +22,15 @@
 namespace jfs::data_server {
 namespace {
 
-// Returns the object with these bytes, as docs/internals/formats/objects.md has it.
-std::string ObjectWith(const std::string& data, ns::BlockId block, uint64_t stamp) {
-  const std::string sums = blocks::SumsOf({}, data);
-  return data + sums +
-         blocks::EncodeFooter({{block, stamp}, data.size(), Crc32c(data), Crc32c(sums)});
+// Returns the object with the bytes of `block` from `start` on, as
+// docs/internals/formats/objects.md has it. `footer` has the fields that do not depend on them.
+std::string ObjectWith(std::string_view block, uint64_t start, blocks::Footer footer) {
+  const std::string data(block.substr(start)), sums = blocks::SumsOf({}, data);
+  footer.bytes = data.size();
+  footer.crc32c = Crc32c(block);
+  footer.sums_crc32c = Crc32c(sums);
+  footer.prefix = {start, Crc32c(block.substr(0, start))};
+  return data + sums + blocks::EncodeFooter(footer);
 }
 
 }  // namespace
@@ -159,15 +163,23 @@ absl::StatusOr<TestServer::StoredBlock> TestServer::FindStored(const ClientBlock
 
 absl::StatusOr<TestServer::StoredBlock> TestServer::ReadObject(ns::BlockId id,
                                                                const ns::Object& object) {
-  const std::string path = ObjectPath(id, object.volume, object.stamp);
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return absl::NotFoundError("there is no object " + path);
-  const std::string bytes{std::istreambuf_iterator<char>(file), {}};
-  const std::string data = bytes.substr(0, object.bytes);
-  if (data.size() < object.bytes || object.crc32c != Crc32c(data) ||
-      bytes != ObjectWith(data, id, object.stamp)) {
-    return absl::DataLossError(
-        Concat(path, " has ", bytes.size(), " bytes, and should store ", object.bytes));
+  std::string data;
+  for (const ns::Extent& extent : object.extents()) {
+    const std::string path = ObjectPath(id, object.volume, extent.stamp);
+    std::ifstream file(path, std::ios::binary);
+    if (!file) return absl::NotFoundError("there is no object " + path);
+    const std::string bytes{std::istreambuf_iterator<char>(file), {}};
+    const absl::Status corrupt = absl::DataLossError(
+        Concat(path, " has ", bytes.size(), " bytes, and should store ", extent.bytes()));
+    if (bytes.size() != blocks::ObjectBytes(extent.bytes()) || data.size() < extent.start)
+      return corrupt;
+    auto footer = blocks::DecodeFooter(bytes.substr(bytes.size() - blocks::kFooterBytes));
+    if (!footer.has_value()) return corrupt;
+    footer->id = {id, extent.stamp};
+    data.resize(extent.start);
+    data.append(bytes, 0, extent.bytes());
+    if (extent.crc32c != Crc32c(data) || bytes != ObjectWith(data, extent.start, *footer))
+      return corrupt;
   }
   return StoredBlock{object, data};
 }
@@ -191,7 +203,7 @@ void TestServer::StoreElsewhere(const std::string& data, ClientBlock* block) {
   block->open = false;
   const std::string path = ObjectPath(block->id, block->object.volume, block->object.stamp);
   std::filesystem::create_directories(std::filesystem::path(path).parent_path());
-  std::ofstream(path, std::ios::binary) << ObjectWith(data, block->id, block->object.stamp);
+  std::ofstream(path, std::ios::binary) << ObjectWith(data, 0, {{block->id, block->object.stamp}});
   masters().SetBlock({.file_id = block->file_id,
                       .ns = FakeMasters::kNamespace,
                       .block = {block->id, block->generation_stamp, block->bytes, block->object}});

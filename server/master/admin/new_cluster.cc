@@ -23,6 +23,7 @@
 #include "core/node/startup/applied_row.h"
 #include "core/node/startup/founding.h"
 #include "core/ns/namespace.h"
+#include "core/ns/recovery/upgrade.h"
 #include "os/posix.h"
 #include "server/master/config/storage_options.h"
 #include "spdlog/spdlog.h"
@@ -310,7 +311,9 @@ absl::Status Restore(const Config& config, const std::string& backup) {
     spdlog::info(
         Concat("restoring the backup of ", TimeText(manifest.taken), " from ", manifest.from));
     JFS_RETURN_IF_ERROR(CopyFiles(manifest, backup, state));
-    return Describe(state->store());
+    JFS_RETURN_IF_ERROR(ns::UpgradeBackup(state->store()));
+    JFS_RETURN_IF_ERROR(Describe(state->store()));
+    return state->Flush().status();
   };
   JFS_ASSIGN_OR_RETURN(const node::Founding founding, FillEmptyDisk(config, copy));
   Conclude(config, founding, Concat("changes after ", TimeText(manifest.taken), " are missing"));

@@ -82,7 +82,7 @@ std::vector<KeyField> LimitFields(ns::SetLimits* out) {
 }  // namespace
 
 absl::StatusOr<ns::SetLimits> ReadLimits(const daemon::ConfigReader& reader) {
-  ns::SetLimits out{.rules = ns::kNewestRules};
+  ns::SetLimits out;
   JFS_RETURN_IF_ERROR(ReadFields(reader, LimitFields(&out)));
   return out;
 }

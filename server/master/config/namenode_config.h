@@ -11,7 +11,7 @@
 
 namespace jfs::master {
 
-// Reads what the leader replicates, with the newest rules.
+// Reads what the leader replicates.
 absl::StatusOr<ns::SetLimits> ReadLimits(const daemon::ConfigReader& reader);
 // Returns whether ReadLimits reads this key.
 bool IsLimitKey(std::string_view key);

@@ -117,8 +117,7 @@ ns::Block BlockOf(const ::hadoop::hdfs::ExtendedBlockProto& block);
 std::string BlockText(const ::hadoop::hdfs::ExtendedBlockProto& block);
 
 // Returns the storage policy with this name, or refuses the call.
-std::optional<ns::StoragePolicy> PolicyNamed(const ServiceFacts& facts, const std::string& name,
-                                             Plan* plan);
+std::optional<ns::StoragePolicy> PolicyNamed(const std::string& name, Plan* plan);
 // Returns whether this is the coding policy that means "no erasure coding". HDFS always has it.
 bool IsReplicationPolicy(std::string_view policy);
 // Returns the error for a file that was to be erasure coded. No policy is ever enabled here.

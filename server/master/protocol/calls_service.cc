@@ -4,7 +4,7 @@
 #include <iterator>
 
 #include "core/base/concat.h"
-#include "core/ns/api/feature_level.h"
+#include "core/ns/api/cluster_version.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
@@ -207,7 +207,7 @@ void PlanRestoreFailedStorage(const ServiceFacts&, const RestoreFailedStorageReq
 void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequestProto&,
                          Plan* plan) {
   for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
-    if (server.feature_level >= ns::kKnownFeatureLevel) continue;
+    if (server.feature_level >= ns::kNewestVersion) continue;
     return Refuse(
         plan, rpc::IoError(Concat("The data server on ", server.host_name, ":", server.data_port,
                                   " runs an older version. Upgrade it first.")));

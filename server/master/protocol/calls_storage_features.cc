@@ -10,7 +10,6 @@
 #include "absl/strings/match.h"
 
 #include "core/base/concat.h"
-#include "core/ns/api/feature_level.h"
 #include "net/hdfs/storage_policies.h"
 #include "server/master/protocol/calls.h"
 
@@ -41,10 +40,9 @@ void FillPolicy(const net::StoragePolicyInfo& in, BlockStoragePolicyProto* out) 
     fill(in.replication_fallbacks, out->mutable_replicationfallbackpolicy());
 }
 
-void PlanSetStoragePolicy(const ServiceFacts& facts, const SetStoragePolicyRequestProto& in,
-                          Plan* plan) {
+void PlanSetStoragePolicy(const ServiceFacts&, const SetStoragePolicyRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
-  if (const std::optional<ns::StoragePolicy> policy = PolicyNamed(facts, in.policyname(), plan)) {
+  if (const std::optional<ns::StoragePolicy> policy = PolicyNamed(in.policyname(), plan)) {
     Mutate(plan, ns::SetStoragePolicy{in.src(), *policy},
            EmptyAnswer<SetStoragePolicyResponseProto>);
   }
@@ -319,25 +317,15 @@ constexpr MethodEntry kStorageFeatureCalls[] = {
 
 }  // namespace
 
-std::optional<ns::StoragePolicy> PolicyNamed(const ServiceFacts& facts, const std::string& name,
-                                             Plan* plan) {
+std::optional<ns::StoragePolicy> PolicyNamed(const std::string& name, Plan* plan) {
   if (!AreNames({name}, plan)) return std::nullopt;
   const net::StoragePolicyInfo* const policy = net::FindStoragePolicy(name);
-  // Block tokens carry the policy, and older data servers reject such tokens.
-  const auto& servers = facts.block_manager.servers().live();
-  const auto old = std::ranges::find_if(servers, [](const blocks::DataServerInfo& server) {
-    return server.feature_level < ns::kPolicyFeatureLevel;
-  });
   if (policy == nullptr) {
     Refuse(plan,
            rpc::IllegalArgumentError(Concat("Cannot find a block policy with the name ", name)));
   } else if (policy->name == "LAZY_PERSIST") {
     Refuse(plan, rpc::UnsupportedError("Storage policy LAZY_PERSIST is not supported: data servers "
                                        "keep no blocks in memory."));
-  } else if (old != servers.end()) {
-    Refuse(plan, rpc::IoError(Concat(
-                     "The data server on ", old->host_name,
-                     " runs an older release, which has no storage policies. Upgrade it first.")));
   } else {
     return static_cast<ns::StoragePolicy>(policy->id);
   }

@@ -75,8 +75,7 @@ void PlanCreate(const ServiceFacts& facts, const CreateRequestProto& in, Plan* p
   if (!ArePaths({in.src()}, plan)) return;
   if (!IsStorable(in, plan)) return;
   const std::optional<ns::StoragePolicy> policy =
-      in.storagepolicy().empty() ? ns::StoragePolicy::kNone
-                                 : PolicyNamed(facts, in.storagepolicy(), plan);
+      in.storagepolicy().empty() ? ns::StoragePolicy::kNone : PolicyNamed(in.storagepolicy(), plan);
   if (!policy.has_value()) return;
   Mutate(plan,
          ns::Create{.path = in.src(),

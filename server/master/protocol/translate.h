@@ -187,7 +187,7 @@ struct LocalState {
   uint64_t capacity = 0, used = 0, remaining = 0;
   uint64_t missing_blocks = 0, corrupt_blocks = 0, incomplete_blocks = 0;  // in all namespaces
   bool safe_mode = false;
-  bool finalized = false;      // the cluster has the newest rules
+  bool finalized = false;      // the cluster has the newest version
   bool observes = false;       // as a follower, it answers reads of clients that ask for that
   uint64_t trash_minutes = 0;  // the replicated fs.trash.interval
 };

@@ -8,7 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "core/ns/api/feature_level.h"
+#include "core/ns/api/cluster_version.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "server/master/protocol/testing/translate_testing.h"
 
@@ -32,20 +32,17 @@ TEST(Translate, MkdirsKeepsTheBitsThatHdfsKeeps) {
   EXPECT_EQ(OperationOf<ns::Mkdirs>(PlanOf("mkdirs", in)).mode, 01777);
 }
 
-TEST(Translate, AStoragePolicyNeedsDataServersThatKnowIt) {
-  const auto plan = [](uint64_t level) {
+TEST(Translate, AnOldDataServerBlocksTheFinalization) {
+  const auto plan = [](uint64_t version) {
     blocks::DataServerInfo server;
     server.id = server.address = server.host_name = "a";
-    server.feature_level = level;
+    server.feature_level = version;
     ServiceFacts facts = Facts();
     EXPECT_TRUE(facts.block_manager.OnHeartbeat(server, Micros(1)).ok());
-    SetStoragePolicyRequestProto in;
-    in.set_src("/f");
-    in.set_policyname("HOT");
-    return Translate(facts, rpc::kClientProtocol, 1, "setStoragePolicy", in.SerializeAsString());
+    return Translate(facts, rpc::kClientProtocol, 1, "finalizeUpgrade", "");
   };
-  EXPECT_THAT(ErrorIn(plan(0)).message, HasSubstr("on a runs an older release"));
-  EXPECT_EQ(OperationOf<ns::SetStoragePolicy>(plan(ns::kKnownFeatureLevel)).path, "/f");
+  EXPECT_THAT(ErrorIn(plan(ns::kNewestVersion - 1)).message, HasSubstr("runs an older version"));
+  EXPECT_TRUE(std::holds_alternative<Mutation>(plan(ns::kNewestVersion).action));
 }
 
 TEST(Translate, Create) {

@@ -10,7 +10,6 @@
 #include "core/base/concat.h"
 #include "core/block_manager/volume_health.h"
 #include "core/blocks/block_token.h"
-#include "core/ns/api/feature_level.h"
 #include "core/ns/api/migration.h"
 #include "net/event_loop.h"
 #include "net/host_list.h"
@@ -277,12 +276,6 @@ void AdminService::ListMasters(RpcCall& call) {
 }
 
 absl::Status AdminService::CheckAdditions(const raft::ChangeRequest& request) const {
-  for (const blocks::DataServerInfo& server : facts_->block_manager.servers().live()) {
-    if (server.feature_level >= ns::kMembershipFeatureLevel) continue;
-    return absl::FailedPreconditionError(
-        Concat("the data server on ", server.host_name,
-               " runs an older release, which would not find new masters: upgrade it first"));
-  }
   const auto is_remote = [](const raft::Address& added) {
     return !net::NamesLoopback(ToMasterInfo({.address = added}).client.host);
   };
@@ -360,11 +353,6 @@ void AdminService::MirroredRows(RpcCall& call) {
 void AdminService::HoldObjects(RpcCall& call) {
   ::jfs::jindo::HoldObjectsRequestProto in;
   if (!call.Parse(&in)) return;
-  if (in.id() == ns::kAllHolds && node_->serving() &&
-      !facts_->block_manager.cluster_mode().finalized) {
-    return call.responder.Refuse(
-        rpc::IoError("Finalize the upgrade first: hdfs dfsadmin -finalizeUpgrade"));
-  }
   Replicate(call, ns::HoldObjects{.id = in.id(), .since = in.since(), .millis = in.millis()},
             AnswerNothing);
 }
@@ -388,9 +376,6 @@ void AdminService::DrainDataServer(RpcCall& call) {
     return call.responder.Refuse(manager.servers().settled() ? rpc::IoError(why)
                                                              : rpc::RetriableError(why));
   }
-  if ((*server)->feature_level < ns::kAuthorityFeatureLevel)
-    return call.responder.Refuse(
-        rpc::IoError("That data server runs an older release, which cannot be drained."));
   if ((*server)->in_service() != in.cancel()) call.Audit(/*allowed=*/true);
   ClusterReportProto::DataServer out;
   ReportServer(**server, /*alive=*/true, &out);

@@ -42,13 +42,6 @@ bool RestsOnFacts(const protocol::Plan& plan) {
   return ns::HasFlag(ns::InfoOf(mutation->operation).needs, ns::Needs::kDataServers);
 }
 
-// Under earlier rules the namespace stores these attributes, but lets plaintext into their zone.
-bool SetsKeyTooEarly(const ns::Operation& operation, const ns::Namespace* state) {
-  const auto* const set = std::get_if<ns::SetXAttr>(&operation);
-  return set != nullptr && (state == nullptr || state->limits().rules < ns::kZoneRules) &&
-         (set->xattr.name == ns::ZoneXAttrName() || set->xattr.name == ns::EdekXAttrName());
-}
-
 bool CanObserve(const protocol::LocalState& state) {
   return state.role == protocol::LocalState::Role::kFollower && state.observes;
 }
@@ -140,11 +133,6 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
           [&](protocol::Mutation& mutation) {
             if (plan.answer_locally != nullptr && !node_->serving()) {
               return AnswerLocally(call, plan);
-            }
-            if (SetsKeyTooEarly(mutation.operation, node_->state())) {
-              if (!call.RequireServing(*node_, plan.category)) return;
-              return responder.Refuse(protocol::ErrorOf(
-                  {.code = ns::Code::kNotFinalized, .arguments = {"Encryption"}}));
             }
             ns::Command command = call.TakeCommand(plan.ns, std::move(mutation.operation));
             if (plan.takes_key && submit_with_key_)

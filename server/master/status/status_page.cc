@@ -131,8 +131,7 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
         static_cast<double>(retry.rows));
   Gauge(out, "jfs_retry_cache_bytes", "Size of the retry cache.", static_cast<double>(retry.bytes));
   Gauge(out, "jfs_retry_cache_evicted_age_milliseconds",
-        "Age of the youngest entry that the retry cache evicted for its size limit; 0: none.",
-        static_cast<double>(retry.evicted_age_millis));
+        "Always 0: the retry cache has no size limit.", 0);
 }
 
 // The prefix keeps them apart from Raft's snapshots.

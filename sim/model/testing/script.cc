@@ -282,7 +282,6 @@ ns::SetLimits ReadLimits(Words* words) {
   number("least_replication", &call.min_replication);
   number("most_replication", &call.max_replication);
   number("access_precision", &call.access_time_precision_millis);
-  number("rules", &call.rules);
   return call;
 }
 

@@ -19,6 +19,8 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(raft.cached_bytes);
   JFS_COPY(raft.snapshot_pin_bytes);
   JFS_COPY(raft.trailing_bytes);
+  JFS_COPY(raft.spare_append_interval);
+  JFS_COPY(raft.buggify);
   JFS_COPY(raft.check_invariants);
 
   JFS_COPY(log.identity.node);
@@ -27,10 +29,12 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(log.block_bytes);
   JFS_COPY(log.spare_segments);
   JFS_COPY(log.writes_in_flight);
+  JFS_COPY(log.buggify);
 
   JFS_COPY(limits.retry_cache_millis);
   JFS_COPY(limits.max_directory_items);
-  old.limits.exact_rules = config.limits.rules >= ns::kExactRules;
+  old.limits.rules = released::ns::kNewestRules;
+  JFS_COPY(directory_cache_size);
   JFS_COPY(follower_reads.timeout);
   JFS_COPY(follower_reads.waiting);
   JFS_COPY(flush_after_log_bytes);
@@ -38,6 +42,11 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(batch_commands);
   JFS_COPY(max_command_bytes);
   JFS_COPY(apply_entries_per_step);
+  JFS_COPY(apply_commands_per_step);
+  JFS_COPY(apply_bytes_per_step);
+  JFS_COPY(apply_row_bytes_per_step);
+  JFS_COPY(read_rows_per_step);
+  JFS_COPY(subtree_rows_per_step);
   JFS_COPY(snapshot_chunk_bytes);
   JFS_COPY(snapshot_chunks_in_flight);
   JFS_COPY(snapshot_retry);
@@ -47,6 +56,7 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(finish_deletes_rows);
   JFS_COPY(file_leases.soft);
   JFS_COPY(file_leases.hard);
+  JFS_COPY(file_leases.release_files);
 
   JFS_COPY(mirror.upload);
   JFS_COPY(mirror.instance);
@@ -63,6 +73,12 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(mirror.upload_limits.call_deadline);
   JFS_COPY(mirror.upload_limits.late_landing_bound);
   JFS_COPY(mirror.upload_limits.tombstone_interval);
+  JFS_COPY(mirror.upload_limits.append_interval);
+  JFS_COPY(mirror.upload_limits.apply_delay);
+  JFS_COPY(mirror.upload_limits.backfill_calls);
+  JFS_COPY(mirror.upload_limits.backfill_rows_per_second);
+  JFS_COPY(mirror.upload_limits.keep_runs);
+  JFS_COPY(mirror.upload_limits.buggify);
 #undef JFS_COPY
   return old;
 }

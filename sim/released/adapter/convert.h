@@ -8,7 +8,7 @@
 // write to their disks is not converted: it stays the bytes that one version has made.
 namespace jfs::sim {
 
-// Leaves out the settings that the release does not have.
+// Leaves out the settings that runs with mixed versions do not use.
 released::node::Config ToReleased(const node::Config& config);
 // REQUIRES: the release knows such an input.
 released::node::Input ToReleased(const node::Input& input);

@@ -59,7 +59,7 @@ old_ns::Query Convert(const ns::Query& query) {
           },
           [](const ns::GetSafeMode&) -> Query { return old_ns::GetSafeMode{}; },
           [](const auto&) -> Query {
-            CHECK(false) << "a client reads what the last release lacks";
+            CHECK(false) << "the adapter cannot convert this query";
             return {};
           },
       },
@@ -130,19 +130,23 @@ released::node::Input ToReleased(const node::Input& input) {
             return old_node::StagedInstalled{Convert(in.token), in.status, in.store};
           },
           [](const node::MirrorAnswered& in) -> Input {
-            return old_node::TablestoreAnswered{Convert(in.token),
-                                                std::get<ots::Outcome>(in.outcome)};
+            return old_node::MirrorAnswered{Convert(in.token), std::get<ots::Outcome>(in.outcome)};
           },
           [](const node::DiskSpace& in) -> Input { return old_node::DiskSpace{in.low}; },
           [](const node::Drain&) -> Input { return old_node::Drain{}; },
           [](const node::TransferLeadership& in) -> Input {
             return old_node::TransferLeadership{in.to};
           },
-          [](const node::CancelCommands&) -> Input { return old_node::Tick{}; },
+          [](const node::CancelCommands& in) -> Input {
+            old_node::CancelCommands old;
+            for (const node::CallHandle call : in.calls) old.calls.insert(Convert(call));
+            return old;
+          },
+          // Runs with mixed versions have none of these three.
           [](const node::ChangeMasters&) -> Input { return old_node::Tick{}; },
           [](const node::LimitsReloaded&) -> Input { return old_node::Tick{}; },
-          [](const raft::PeerGone&) -> Input { return old_node::Tick{}; },
           [](const node::PositionSeen&) -> Input { return old_node::Tick{}; },
+          [](const raft::PeerGone& in) -> Input { return released::raft::PeerGone{in.peer}; },
           [](const node::StoreFailed& in) -> Input { return old_node::StoreFailed{in.status}; },
       },
       input);

@@ -60,6 +60,7 @@ node::Job Convert(const released::node::Job& job) {
             return node::WriteStaged{Convert(j.token), j.file, j.offset, j.data};
           },
           [](const old::InstallStaged& j) -> Job { return node::InstallStaged{Convert(j.token)}; },
+          [](const old::DistrustState&) -> Job { return node::DistrustState{}; },
       },
       job);
 }
@@ -72,6 +73,17 @@ ns::Reply Convert(const released::ns::Reply& old) {
   Decoder in(bytes);
   ns::Reply reply = ns::DecodeReply(&in);
   CHECK(in.Done()) << "today's code cannot read an answer of the last release";
+  // Answers to reads are never remembered, so the bytes lack this field.
+  if (const auto* file = std::get_if<released::ns::BlockLocations>(&old.value))
+    std::get<ns::BlockLocations>(reply.value).replication = file->replication;
+  if (const auto* file = std::get_if<released::ns::LocatedStatus>(&old.value);
+      file && file->locations)
+    std::get<ns::LocatedStatus>(reply.value).locations->replication = file->locations->replication;
+  if (const auto* listing = std::get_if<released::ns::Listing>(&old.value)) {
+    for (size_t i = 0; i < listing->locations.size(); ++i)
+      std::get<ns::Listing>(reply.value).locations[i].replication =
+          listing->locations[i].replication;
+  }
   return reply;
 }
 
@@ -87,6 +99,7 @@ raft::Status Convert(const released::raft::Status& old) {
                          .last_term = Convert(old.last_term),
                          .first_index = Convert(old.first_index),
                          .recovering = old.recovering,
+                         .state_lost = old.state_lost,
                          .ready = old.ready,
                          .disk_low = old.disk_low,
                          .transferring = old.transferring,
@@ -100,7 +113,9 @@ raft::Status Convert(const released::raft::Status& old) {
                                 .match = Convert(follower.match),
                                 .next = Convert(follower.next),
                                 .counts = follower.counts,
+                                .state_lost = follower.state_lost,
                                 .snapshotting = follower.snapshotting,
+                                .alive = follower.alive,
                                 .last_heard = follower.last_heard});
   }
   return status;
@@ -120,8 +135,8 @@ node::Output ToCurrent(released::node::Output old) {
     output.send.push_back({to, static_cast<node::Lane>(lane), std::move(payload)});
   }
   for (const released::node::Job& job : old.jobs) output.jobs.push_back(Convert(job));
-  for (auto& [token, request, options] : old.tablestore) {
-    output.mirror.push_back({Convert(token), std::move(request), options});
+  for (auto& [token, request, options] : old.mirror) {
+    output.mirror.push_back({Convert(token), std::get<ots::Request>(std::move(request)), options});
   }
   for (const released::node::ClientReply& reply : old.replies) {
     output.replies.push_back({.call = node::CallHandle(reply.call.value),
@@ -144,6 +159,7 @@ node::NodeStatus ToCurrent(const released::node::NodeStatus& old) {
           .position = {old.position.packed},
           .state_hash = old.state_hash,
           .serving = old.serving,
+          .observes = old.observes,
           .state_durable = Convert(old.state_durable),
           .snapshots_sent = old.snapshots_sent,
           .snapshots_installed = old.snapshots_installed,
