@@ -1,6 +1,7 @@
 #include "core/ns/api/request.h"
 
 #include <array>
+#include <type_traits>
 #include <utility>
 
 #include "absl/strings/str_join.h"
@@ -10,11 +11,13 @@
 namespace jfs::ns {
 namespace {
 
-template <typename Variant>
-constexpr int kInfos = 0;
-// By the index of the alternative.
+// By the index of the alternative. g++ 12 would put a variable template into writable memory.
 template <typename... Calls>
-constexpr std::array kInfos<std::variant<Calls...>> = {Calls::kInfo...};
+constexpr auto InfosOf(std::type_identity<std::variant<Calls...>>) {
+  return std::array{Calls::kInfo...};
+}
+constexpr auto kCommandInfos = InfosOf(std::type_identity<OperationVariant>());
+constexpr auto kQueryInfos = InfosOf(std::type_identity<QueryVariant>());
 
 constexpr bool HasUniqueNumbers(const auto& infos) {
   std::array<bool, 256> taken = {true};
@@ -23,7 +26,7 @@ constexpr bool HasUniqueNumbers(const auto& infos) {
   }
   return true;
 }
-static_assert(HasUniqueNumbers(kInfos<OperationVariant>), "each command needs a number of its own");
+static_assert(HasUniqueNumbers(kCommandInfos), "each command needs a number of its own");
 
 std::string NameToken(const TokenIdentifier& token) {
   return jfs::Concat("HDFS_DELEGATION_TOKEN token ", static_cast<int32_t>(token.id), " for ",
@@ -37,11 +40,9 @@ std::string PathInSnapshot(const std::string& path, const std::string& name) {
 
 }  // namespace
 
-const CommandInfo& InfoOf(const Operation& operation) {
-  return kInfos<OperationVariant>[operation.index()];
-}
+const CommandInfo& InfoOf(const Operation& operation) { return kCommandInfos[operation.index()]; }
 
-const QueryInfo& InfoOf(const Query& query) { return kInfos<QueryVariant>[query.index()]; }
+const QueryInfo& InfoOf(const Query& query) { return kQueryInfos[query.index()]; }
 
 bool IsAllowed(const Operation& operation, Allowed flag) {
   const auto flags = []<typename Op>(const Op& op) {
