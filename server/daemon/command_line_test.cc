@@ -71,8 +71,8 @@ TEST(CommandLine, ATaskInsteadOfRunning) {
 }
 
 TEST(CommandLine, AFlagOfTheOtherServerIsNotSuggested) {
-  ProgramInfo warehouse = kShop;
-  warehouse.keys = {.keys = {}, .namespace_fields = {}, .other_server = &kShop.keys};
+  const KeyTable keys = {.keys = {}, .namespace_fields = {}, .other_server = &kShop.keys};
+  const ProgramInfo warehouse = {.name = "warehoused", .keys = keys};
   const char* arguments[] = {"warehoused", "--shop.port=1"};
   EXPECT_EQ(MessageOf(ParseCommandLine(warehouse, 2, arguments).status()),
             "command line: --shop.port is a flag of the other kind of server");
