@@ -79,8 +79,8 @@ ns::LeaseId FileLeases::Check(const ns::Namespace::LeaseInfo& lease, uint64_t ca
 }
 
 std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::LeaseInfo>& leases,
-                                              Release release, uint64_t decided, uint64_t next_call,
-                                              Micros now) {
+                                              bool may_release, uint64_t decided,
+                                              uint64_t next_call, Micros now) {
   std::vector<ns::ReleaseLease> due;
   std::set<std::string_view> present;
   next_soft_ = now + limits_.soft;
@@ -99,7 +99,7 @@ std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::L
       holder = Holder{.renewed = holder.asked ? now : holder.renewed};
     }
     next_soft_ = std::min(next_soft_, holder.renewed + limits_.soft);
-    if (release == Release::kNone) {
+    if (!may_release) {
       // The proposal had no effect, so the holder may renew again.
       if (holder.last_call <= decided) holder.releasing = 0;
       continue;

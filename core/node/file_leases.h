@@ -53,15 +53,14 @@ class FileLeases {
   // Returns false if no lease at all can be past its soft limit. Cheap.
   bool AnyPastSoftLimit(Micros now) const { return now >= next_soft_; }
 
-  enum class Release : uint8_t { kNone, kSlices };
   // Returns the leases whose release must be proposed now: they are past the hard limit, and were
   // not proposed within the last few seconds. They have at most `release_files` files. The
-  // others wait until these releases are decided.
+  // others wait until these releases are decided. Without `may_release`, none is due.
   // `leases` are all leases of the state; holders of other leases are forgotten. It must reflect
   // all calls up to `decided`, which are refused or applied. The caller must add the result as the
   // calls from `next_call` on.
   std::vector<ns::ReleaseLease> Due(const std::vector<ns::Namespace::LeaseInfo>& leases,
-                                    Release release, uint64_t decided, uint64_t next_call,
+                                    bool may_release, uint64_t decided, uint64_t next_call,
                                     Micros now);
   bool knows_nobody() const { return holders_.empty(); }
   // Returns when to call Due next.

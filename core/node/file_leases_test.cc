@@ -8,7 +8,7 @@
 namespace jfs::node {
 namespace {
 
-constexpr auto kNone = FileLeases::Release::kNone, kSlices = FileLeases::Release::kSlices;
+constexpr bool kMayRelease = true;
 using Leases = std::vector<ns::Namespace::LeaseInfo>;
 
 constexpr FileLeaseLimits kLimits{.soft = 60 * kSecond, .hard = 1200 * kSecond};
@@ -23,7 +23,7 @@ class PromptLeases : public FileLeases {
   }
   std::vector<ns::ReleaseLease> Due(const Leases& leases, bool may_release, Micros now) {
     std::vector<ns::ReleaseLease> due =
-        FileLeases::Due(leases, may_release ? kSlices : kNone, next_call_ - 1, next_call_, now);
+        FileLeases::Due(leases, may_release, next_call_ - 1, next_call_, now);
     next_call_ += due.size();
     return due;
   }
@@ -49,14 +49,14 @@ TEST(FileLeasesTest, OnlySoManyFilesAreReleasedAtATime) {
   FileLeases leases(kLimits);
   leases.Begin(At(0));
   std::vector<ns::ReleaseLease> due =
-      leases.Due({{"a", 1, 100}, {"b", 2, 900}, {"c", 3, 1}}, kSlices, 0, 1, At(1200));
+      leases.Due({{"a", 1, 100}, {"b", 2, 900}, {"c", 3, 1}}, kMayRelease, 0, 1, At(1200));
   ASSERT_EQ(due.size(), 2u);
   EXPECT_EQ(due[0].max_files, 0u);
   EXPECT_EQ(due[1].max_files, 400u);
   EXPECT_LT(leases.next_look(), At(1201));
   EXPECT_FALSE(leases.Renew("b", At(1200)));
-  EXPECT_TRUE(leases.Due({{"b", 2, 900}, {"c", 3, 1}}, kSlices, 1, 3, At(1201)).empty());
-  due = leases.Due({{"b", 2, 500}, {"c", 3, 1}}, kSlices, 2, 3, At(1202));
+  EXPECT_TRUE(leases.Due({{"b", 2, 900}, {"c", 3, 1}}, kMayRelease, 1, 3, At(1201)).empty());
+  due = leases.Due({{"b", 2, 500}, {"c", 3, 1}}, kMayRelease, 2, 3, At(1202));
   ASSERT_EQ(due.size(), 1u);
   EXPECT_EQ(due[0].max_files, 0u);
 }
@@ -164,16 +164,16 @@ TEST(FileLeasesTest, NoRenewalWhileATakeoverMayStillBeApplied) {
   FileLeases leases(kLimits);
   leases.Begin(At(0));
   const Leases present = {{"w", 7}};
-  ASSERT_TRUE(leases.Due(present, kSlices, 4, 5, At(1)).empty());
+  ASSERT_TRUE(leases.Due(present, kMayRelease, 4, 5, At(1)).empty());
   EXPECT_EQ(leases.Check(present[0], 5, At(60)), 7u);
   EXPECT_FALSE(leases.Renew("w", At(60)));
   // This stays so, however long the disks of the other masters take.
-  EXPECT_TRUE(leases.Due(present, kSlices, 4, 6, At(70)).empty());
+  EXPECT_TRUE(leases.Due(present, kMayRelease, 4, 6, At(70)).empty());
   EXPECT_FALSE(leases.Renew("w", At(70)));
-  EXPECT_TRUE(leases.Due(present, kSlices, 4, 6, At(1300)).empty()) << "it was heard of";
+  EXPECT_TRUE(leases.Due(present, kMayRelease, 4, 6, At(1300)).empty()) << "it was heard of";
   EXPECT_FALSE(leases.Renew("w", At(1300)));
   // It was refused, or took one file of several.
-  EXPECT_TRUE(leases.Due(present, kSlices, 5, 6, At(1301)).empty());
+  EXPECT_TRUE(leases.Due(present, kMayRelease, 5, 6, At(1301)).empty());
   EXPECT_TRUE(leases.Renew("w", At(1301)));
   EXPECT_EQ(leases.Check(present[0], 6, At(1302)), 0u);
 }
@@ -184,9 +184,9 @@ TEST(FileLeasesTest, TheLastOfSeveralTakeoversCounts) {
   const Leases present = {{"w", 7}};
   EXPECT_EQ(leases.Check(present[0], 5, At(60)), 7u);
   EXPECT_EQ(leases.Check(present[0], 9, At(61)), 7u);
-  EXPECT_TRUE(leases.Due(present, kSlices, 8, 10, At(62)).empty());
+  EXPECT_TRUE(leases.Due(present, kMayRelease, 8, 10, At(62)).empty());
   EXPECT_FALSE(leases.Renew("w", At(62)));
-  EXPECT_TRUE(leases.Due(present, kSlices, 9, 10, At(63)).empty());
+  EXPECT_TRUE(leases.Due(present, kMayRelease, 9, 10, At(63)).empty());
   EXPECT_TRUE(leases.Renew("w", At(63)));
 }
 
@@ -220,13 +220,13 @@ TEST(FileLeasesTest, InSafeModeNothingIsReleasedAndHoldersGoOn) {
   FileLeases leases(kLimits);
   leases.Begin(At(0));
   const Leases present = {{"v", 6}, {"w", 7}};
-  ASSERT_EQ(leases.Due(present, kSlices, 4, 5, At(1200)).size(), 2u);  // calls 5 and 6
-  EXPECT_TRUE(leases.Due(present, kNone, 5, 7, At(1210)).empty());
+  ASSERT_EQ(leases.Due(present, kMayRelease, 4, 5, At(1200)).size(), 2u);  // calls 5 and 6
+  EXPECT_TRUE(leases.Due(present, !kMayRelease, 5, 7, At(1210)).empty());
   EXPECT_TRUE(leases.Renew("v", At(1210)));
   EXPECT_FALSE(leases.Renew("w", At(1210))) << "it was proposed before";
-  EXPECT_TRUE(leases.Due(present, kNone, 6, 7, At(1211)).empty());
+  EXPECT_TRUE(leases.Due(present, !kMayRelease, 6, 7, At(1211)).empty());
   EXPECT_TRUE(leases.Renew("w", At(1211)));
-  EXPECT_TRUE(leases.Due(present, kSlices, 6, 7, At(1212)).empty());
+  EXPECT_TRUE(leases.Due(present, kMayRelease, 6, 7, At(1212)).empty());
 }
 
 TEST(FileLeasesTest, AnotherTermBeginsAnew) {

@@ -244,10 +244,10 @@ void LeaderTasks::ReleaseExpiredLeases(const StepContext& step) {
   FileLeases& leases = LeasesOfTerm(step);
   if (step.now < leases.next_look()) return;
   // In safe mode no file is closed, but leases still age.
-  using Release = FileLeases::Release;
-  const Release how = IsLive(state()) ? Release::kSlices : Release::kNone;
-  for (ns::ReleaseLease& release : leases.Due(state().leases(), how, calls_->decided_through(),
-                                              calls_->next_number(), step.now)) {
+  const bool may_release = IsLive(state());
+  for (ns::ReleaseLease& release :
+       leases.Due(state().leases(), may_release, calls_->decided_through(), calls_->next_number(),
+                  step.now)) {
     step.out->events.push_back(
         {Event::Severity::kInfo,
          absl::StrCat("the lease of ", release.holder, " has expired: ",
