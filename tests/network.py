@@ -32,13 +32,6 @@ def ip(line):
 
 @contextlib.contextmanager
 def hosts(count):
-    # The names and addresses exist once on a machine.
-    with locked("network"), unlocked_hosts(count) as made:
-        yield made
-
-
-@contextlib.contextmanager
-def unlocked_hosts(count):
     made = [Host(number) for number in range(1, count + 1)]
 
     def remove():
@@ -49,8 +42,10 @@ def unlocked_hosts(count):
             run("ip", "netns", "delete", host.link)
         run("ip", "link", "delete", BRIDGE)
 
-    remove()
-    try:
+    # The names and addresses exist once on a machine.
+    with locked("network"), contextlib.ExitStack() as stack:
+        remove()
+        stack.callback(remove)
         if not (run("ip", "link", "add", BRIDGE, "type", "bridge").ok and all(run("ip", "netns", "add", host.link).ok for host in made)):
             pytest.skip("network namespaces need root, with CAP_NET_ADMIN and CAP_SYS_ADMIN")
         ip(f"address add {GATEWAY}/24 dev {BRIDGE}")
@@ -60,8 +55,6 @@ def unlocked_hosts(count):
             for line in f"address add {host.address}/24 dev eth0", "link set eth0 up", "link set lo up":
                 ip(f"-netns {host.link} {line}")
         yield made
-    finally:
-        remove()
 
 
 @contextlib.contextmanager

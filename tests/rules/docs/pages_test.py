@@ -5,8 +5,14 @@ From the repository's root: python3 tests/rules/docs/pages_test.py
 
 import os
 import re
-import subprocess
+import sys
 import unittest
+from pathlib import Path
+
+ROOT = Path("WORKSPACE").resolve().parent
+sys.path.insert(0, str(ROOT / "tools"))
+sys.dont_write_bytecode = True
+from checks import repository_files  # noqa: E402
 
 COLUMNS = 100
 LIST_ITEM = re.compile(r"( *)(?:[-*+]|\d+[.)]) +")
@@ -17,19 +23,8 @@ CODE_SPAN = re.compile(r"(`+)(?!`)(?:(?!\n\n).)*?(?<!`)\1(?!`)", re.DOTALL)
 ONE_PIECE = re.compile(r"\s*(?:(?:[-*+]|\d+[.)]) +)?(?:!?\[[^\]]*\]\([^)]*\)|\S+)[.,:;]?")
 
 
-def root():
-    return os.path.dirname(os.path.realpath("WORKSPACE"))
-
-
-def repository_files():
-    """All files that are committed or could be."""
-    command = ["git", "-c", "safe.directory=*", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    names = subprocess.run(command, cwd=root(), check=True, capture_output=True, text=True).stdout.split("\0")
-    return {name for name in names if name and os.path.exists(os.path.join(root(), name))}
-
-
 def read(path):
-    with open(os.path.join(root(), path), encoding="utf-8") as file:
+    with open(os.path.join(ROOT, path), encoding="utf-8") as file:
         return file.read()
 
 
