@@ -11,6 +11,7 @@ from pathlib import Path
 import object_stores
 import pytest
 from harness import GROUPS, PORTS, ROOT, SUPERUSER, Checks, Cluster, Kdc, free_port, java, run
+from key_server import Kms
 from processes import Daemon, is_free, wait_until
 
 totals = {"passed": 0, "failed": 0}
@@ -183,6 +184,15 @@ def sides(option, reference, new_cluster):
 def either_side(option, reference, new_cluster):
     """either_side() starts three masters and a data server or, with --reference, the reference HDFS. Returns three addresses."""
     return lambda: ",".join([reference(data_node=True)] * 3) if option("reference") else new_cluster().start(data_servers=1).masters
+
+
+@pytest.fixture
+def kms(work):
+    """A KMS that is not started yet."""
+    server = Kms(work / "kms")
+    yield server
+    if server.daemon:
+        server.daemon.kill()
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from subprocess import PIPE
 from harness import run, spawn, wait_for
 from migration import PRINCIPAL, migration_tool, new_hdfs, new_migration  # noqa: F401
 from stock_session import BLOCK, HERE, same
-from test_zones import contents, kms, make_zone  # noqa: F401
+from test_zones import contents, make_zone
 
 
 def go_back(check, work, migrate):
