@@ -3,6 +3,7 @@
 import collections
 import fnmatch
 import re
+from pathlib import PurePath
 
 import build_files
 
@@ -153,6 +154,23 @@ def check_build(table, path, text):
     return found
 
 
+def check_direct_deps(files):
+    """Returns the includes from a package that the includer's BUILD.bazel does not name. They
+    compile only as long as some other dependency happens to need that package."""
+
+    def package_of(path):
+        return next((str(up) for up in PurePath(path).parents if f"{up}/BUILD.bazel" in files), None)
+
+    found = []
+    for path, text in sorted(files.items()):
+        if not path.endswith(SOURCE_SUFFIXES) or not (package := package_of(path)):
+            continue
+        named = re.findall(r'"//([^:"]+)', files[f"{package}/BUILD.bazel"])
+        included = {package_of(match[2]) for match in filter(None, map(INCLUDE.match, text.splitlines())) if match[1] == '"'}
+        found += [f"{path}: add //{other} to the deps in {package}/BUILD.bazel" for other in sorted(included - {None, package, *named})]
+    return found
+
+
 def check_circles(table, files):
     """Returns the folders in which files include each other in a circle. x.h and x.cc count as one
     file."""
@@ -198,7 +216,7 @@ def check_tree(table, files):
     """Returns all violations in a repository, given as path -> text."""
     own_folders = {path.split("/")[0] for path in files} | {f.split("/")[0] for f in table.may_include}
     builds = {path: text for path, text in files.items() if path.rpartition("/")[2] == "BUILD.bazel"}
-    found = check_sizes(files) + check_circles(table, files)
+    found = check_sizes(files) + check_direct_deps(files) + check_circles(table, files)
     for path, text in sorted(files.items()):
         if path.endswith(SOURCE_SUFFIXES):
             found += check_source(table, path, text, own_folders, files, build_files.is_test(path))

@@ -70,6 +70,12 @@ class PlantedTest(unittest.TestCase):
         self.assert_allowed("core/ns/a.h", '#include "core/kv/b.h"\n')
         self.assert_allowed("core/node/a.h", '#include "core/raft/b.h"\n')
 
+    def test_an_included_package_is_a_direct_dependency(self):
+        files = {"core/kv/BUILD.bazel": "", "core/ns/BUILD.bazel": "", "core/ns/rows/a.cc": '#include "core/kv/b.h"\n'}
+        self.assertEqual(layers.check_tree(read_table(), files), ["core/ns/rows/a.cc: add //core/kv to the deps in core/ns/BUILD.bazel"])
+        files["core/ns/BUILD.bazel"] = 'jfs_cc_library(deps = ["//core/kv"])'
+        self.assertEqual(layers.check_tree(read_table(), files), [])
+
     def test_also_in_tests(self):
         self.assert_refused("core/ns/a_test.cc", '#include "sim/b.h"\n', "core/ns may not depend on sim")
 
