@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-TARGETS=(peer_frames peer_tls peer_payload ipc_session ipc_login digest_md5 data_login ipc_response data_transfer data_server_messages client_protocol configuration storage_configuration log_recovery tablestore mirror bucket_mirror backup_manifest state_row webhdfs_request s3_answer credentials kms migration)
+mapfile -t TARGETS < <(basename -s .cc fuzz/*.cc)
 
 usage() {
   cat <<TEXT
