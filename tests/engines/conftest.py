@@ -23,9 +23,14 @@ def data_servers():
 
 
 @pytest.fixture
-def site(request, work, cluster, security, scheme, data_servers, monkeypatch):
+def master_settings():
+    return []
+
+
+@pytest.fixture
+def site(request, work, cluster, security, scheme, data_servers, master_settings, monkeypatch):
     kdc = request.getfixturevalue("kdc") if security == "kerberos" else None
     monkeypatch.delenv("HADOOP_USER_NAME", raising=False)
-    started = Site(work, cluster, kdc, scheme, data_servers)
+    started = Site(work, cluster, kdc, scheme, data_servers, master_settings)
     yield started
     processes.kill_all(started.daemons.values())

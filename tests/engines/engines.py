@@ -67,7 +67,7 @@ class Site:
     With a KDC, the cluster requires Kerberos and encrypts both RPCs and block transfers.
     """
 
-    def __init__(self, work, cluster, kdc, scheme, data_servers):
+    def __init__(self, work, cluster, kdc, scheme, data_servers, master_settings=()):
         self.work, self.cluster, self.kdc = work, cluster, kdc
         self.conf, self.daemons = work / "conf", {}
         self.class_path = str(self.conf)
@@ -75,11 +75,11 @@ class Site:
                     "fs.AbstractFileSystem.jfs.impl=nameraft.Jfs"]
         if kdc:
             encrypt = "dfs.encrypt.data.transfer=true"
-            kdc.secure(cluster, encrypt, data_servers=data_servers, data_settings=[encrypt])
+            kdc.secure(cluster, encrypt, *master_settings, data_servers=data_servers, data_settings=[encrypt])
             settings += [*kdc.COMMON, "hadoop.rpc.protection=privacy",
                          "dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding"]
         else:
-            cluster.start("hadoop.proxyuser.hive.hosts=127.0.0.1",
+            cluster.start(*master_settings, "hadoop.proxyuser.hive.hosts=127.0.0.1",
                           "hadoop.proxyuser.hive.groups=staff", data_servers=data_servers)
         self.client = Client(self.conf, cluster.masters, *settings)
         (self.conf / "log4j.properties").write_text(LOG4J)

@@ -7,8 +7,10 @@ The settings only choose addresses and directories, and turn on Kerberos.
   --old DIR  programs of an earlier build, from which test_rolling_restart upgrades first
 """
 
+import hashlib
 import os
 import select
+import tempfile
 from pathlib import Path
 from subprocess import PIPE
 
@@ -37,7 +39,18 @@ def cluster(request, option, new_cluster):
 
 
 @pytest.fixture
-def ask(site, scheme):
+def zone():
+    """Whether HBase's directory is an encryption zone."""
+    return False
+
+
+@pytest.fixture
+def master_settings(kms, zone):
+    return [kms.start()] if zone else []
+
+
+@pytest.fixture
+def ask(site, scheme, kms, zone):
     """Starts HBase. ask(COMMAND) returns the answer of Rows.java."""
     site.install("hbase", "org.apache.hbase:hbase-server:2.6.4-hadoop3",
                  "org.slf4j:slf4j-reload4j:1.7.36")
@@ -57,6 +70,10 @@ def ask(site, scheme):
             settings["hbase.security.authentication"] = "kerberos"
     write_site(site.conf / "hbase-site.xml", settings)
     site.mkdir("/hbase", "hbase" if site.kdc else SUPERUSER)
+    if zone:
+        kms.create("hbase")
+        site.client.run("org.apache.hadoop.hdfs.tools.CryptoAdmin", "-createZone",
+                        "-keyName", "hbase", "-path", "/hbase").must()
     site.start("zookeeper", "org.apache.hadoop.hbase.zookeeper.HQuorumPeer")
     site.compile(HERE / "Rows.java")
     site.await_lines("zookeeper", "binding to port")
@@ -132,20 +149,54 @@ def test_rows(check, site, cluster, ask):
                    users)
 
 
-@pytest.mark.parametrize("data_servers", [4])
+def read_snapshot(site, name):
+    """Returns a digest of the plaintext of each file."""
+    with tempfile.TemporaryDirectory(dir=site.work) as copy:
+        site.client.fs("-get", f"/hbase/.snapshot/{name}", copy).must()
+        return {str(file.relative_to(copy)): hashlib.sha256(file.read_bytes()).hexdigest()
+                for file in Path(copy).rglob("*") if file.is_file()}
+
+
+@pytest.mark.parametrize("data_servers, zone", [(4, True)])
 def test_rolling_restart(check, site, cluster, programs, ask):
+    snapshots = {}
+
+    def dfsadmin(*arguments):
+        return site.client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", *arguments)
+
+    def take_snapshot(name):
+        """It has the open WAL."""
+        cluster.fs("-createSnapshot", "/hbase", name).must()
+        snapshots[name] = read_snapshot(site, name)
+        assert any("/WALs/" in path for path in snapshots[name]), snapshots[name]
+
     ask("create")
+    dfsadmin("-allowSnapshot", "/hbase").must()
     rounds = ["restart"] if cluster.bin == programs else ["upgrade", "restart"]
     cluster.bin = programs
     for name in rounds:
         ask("begin")
+        ask("more")
         for server in *cluster.configurations("master-*"), *cluster.configurations("data-*"):
+            # In an upgrade: with the old release, with mixed masters, and with mixed data servers.
+            if server.stem in ("master-1", "master-3", "data-3"):
+                take_snapshot(f"{name}-of-{server.stem}")
             cluster.terminate(server.stem)
             cluster("start")
             ask("more")
+        check.succeeds(f"{name}: the finalization", dfsadmin("-finalizeUpgrade"))
+        ask("more")
         rows = ask("stop")
         check.that(f"{name}: the RegionServer goes on", not site.lines("regionserver", "ABORTING"))
-        site.client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-finalizeUpgrade")
         # The rows are read from the WAL, and not from memory.
         start_region_server(site)
         check.that(f"{name}: all {rows} rows are there", ask("lost") == "0")
+
+    ask("flush")
+    ask("compact")
+    for name, files in snapshots.items():
+        changed = files.items() ^ read_snapshot(site, name).items()
+        check.that(f"the {len(files)} files of snapshot {name} are unchanged", not changed, changed)
+    check.prints("HBase's files are encrypted", "is in an encryption zone",
+                 cluster.fs("-cat", "/hbase/hbase.id"))
+    check.succeeds("equal states", cluster.jfs("-stateHash", "--wait", 60))
