@@ -55,8 +55,8 @@ def main(work_tree, commit):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(move(text), encoding="utf-8")
         if path.suffix == ".cc" and ("blocks" not in path.parts or path.name in BLOCKS):
-            units.setdefault(path.parent.name, []).append(f'#include "{path}"\n')
-    # One unit for each folder, as in bazel/cc.bzl.
+            units.setdefault("ns" if "ns" in path.parts else "node", []).append(f'#include "{path}"\n')
+    # Two large units, as in bazel/trees.bzl.
     for folder, includes in units.items():
         pathlib.Path(f"{folder}_unit.cc").write_text("".join(includes), encoding="utf-8")
 

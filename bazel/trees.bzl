@@ -41,6 +41,8 @@ _UNITS = {
     "core/trash": "master_cold",
     "core/zones": "core_warm",
     "storage/kms": "master_cold",
+    "sim": "sim",
+    "sim/model": "sim_model",
 }
 
 # Marks the libraries of jfs_cc_library, and among them those with a program's main().
@@ -104,10 +106,10 @@ _join = rule(
     },
 )
 
-def jfs_trees(name, programs, **kwargs):
-    """The archive with the code of these programs, in which the main() of a program P is called P_main()."""
+def jfs_trees(name, libraries, **kwargs):
+    """The archive with the code of these libraries and their deps. The main() of a program P is called P_main()."""
     units = {unit + ".cc": None for unit in _UNITS.values()}.keys()
-    _join(name = name + "_inputs", units = units, deps = [program + "_main" for program in programs], tags = ["manual"])
+    _join(name = name + "_inputs", units = units, deps = libraries, tags = ["manual"])
     native.cc_library(name = name, srcs = units, deps = [name + "_inputs"], linkstatic = True, tags = ["manual"], **kwargs)
 
 def _with_trees_impl(ctx):

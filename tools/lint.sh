@@ -133,7 +133,7 @@ unit_of() {
 check_all() {
   local folder unit source check number=0 failed=0
   local -a units checks=()
-  local -A trees=([sim]=sim [sim/model]=sim_model)
+  local -A trees=()
   while read -r folder unit; do trees[$folder]=$unit; done < <(sed -n 's|^    "\(.*\)": "\(.*\)",$|\1 \2|p' bazel/trees.bzl)
   for source in "$@"; do
     {

@@ -33,9 +33,9 @@ step_browser() {
 step_determinism() {
   local by_clang
   bazel_build //sim:nssim &&
-    bazel_build --config=clang --per_file_copt='\.cc$@-O0' --symlink_prefix=/ //sim:nssim &&
+    bazel_build --config=clang --per_file_copt='\.cc$@-O0' --symlink_prefix=/ //sim:nssim_joined &&
     by_clang=$($BAZEL info --config=clang bazel-bin 2> /dev/null) &&
-    tools/same_events.sh 1..8 bazel-bin/sim/nssim "$by_clang/sim/nssim"
+    tools/same_events.sh 1..8 bazel-bin/sim/nssim "$by_clang/sim/nssim_joined"
 }
 
 # sample SEEDS ARGUMENT...: the first seeds of a tier, or without --all a tenth of them.
