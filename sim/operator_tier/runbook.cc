@@ -3,8 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/node/startup/offline_recovery.h"
+#include "core/ns/recovery/fsck.h"
+#include "core/ns/recovery/upgrade.h"
+#include "core/ns/rows/index_rows.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -31,6 +37,35 @@ node::MirrorConfig ForLoading(node::MirrorConfig config, const mirror::RecoveryT
 bool LoadHasFailed(const std::unique_ptr<Process>& master) {
   const std::optional<mirror::LoadStatus> load = master->node().mirror_status().load;
   return load.has_value() && load->phase == mirror::LoadPhase::kFailed;
+}
+
+// How an earlier release has marked its state.
+struct StateVersion {
+  const char* release;
+  uint64_t feature_level, cluster_version;
+  bool indexed;
+};
+constexpr StateVersion kOldVersions[] = {{"0.3.0", 9, 1, false},
+                                         {"an unfinalized 0.4.0", 11, 1, true},
+                                         {"0.4.0", ns::kFeatureLevel040, ns::kVersion040, true}};
+
+// All other rows keep today's encoding. tests/integration/samples has real backups.
+void Backdate(const StateVersion& to, kv::StateStore* state) {
+  const std::string schema_key = ns::MetaKey(ns::MetaRow::kSchema);
+  const std::string limits_key = ns::MetaKey(ns::MetaRow::kLimits);
+  auto schema = *ns::ReadRecord<ns::SchemaRecord>(*state, schema_key).value();
+  auto limits = *ns::ReadRecord<ns::SetLimits>(*state, limits_key).value();
+  schema.record.feature_level = to.feature_level;
+  limits.record.version = to.cluster_version;
+
+  ns::IndexSummary summary = ns::RequireSummary(*state).value();
+  kv::WriteBatch batch;
+  ns::RowWriter rows(&batch, &summary.state_hash, nullptr);
+  rows.Replace(schema_key, schema.hash, ns::EncodeRecord(schema.record));
+  rows.Replace(limits_key, limits.hash, ns::EncodeRecord(limits.record));
+  ns::WriteHashAndSummary(summary, &batch);
+  if (!to.indexed) batch.Delete(ns::kSummaryKey);
+  CHECK(state->Write(batch).ok());
 }
 
 }  // namespace
@@ -192,9 +227,22 @@ kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
 
 Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror) {
   Deployment* const masters = AddMasters();
-  masters->masters().front()->state().Replace(backup);
+  kv::MemoryStore state(backup);
+  const uint64_t age = world_->Between(Stream::kNemesis, DecisionKey::Of(5001, deployments_.size()),
+                                       0, std::size(kOldVersions));
+  if (age < std::size(kOldVersions)) {
+    world_->Trace("!op", Concat("the backup is from ", kOldVersions[age].release));
+    Backdate(kOldVersions[age], &state);
+  }
+  if (const absl::Status upgraded = ns::UpgradeBackup(&state); !upgraded.ok())
+    Violate("procedure", Concat("the restore fails: ", MessageOf(upgraded)));
+  masters->masters().front()->state().Replace(state.contents());
   masters->masters().front()->Rescue();
   Restart(masters, mirror);
+  if (masters->state().cluster_version() != ns::kNewestVersion)
+    Violate("upgrade", "a restored cluster keeps the version of its backup");
+  const std::vector<std::string> findings = ns::Fsck(kv::MemoryStore(masters->rows())).value();
+  if (!findings.empty()) Violate("upgrade", Concat("in a restored state: ", findings.front()));
   return masters;
 }
 
