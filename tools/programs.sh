@@ -11,7 +11,8 @@ usage: tools/programs.sh --last-release | --conda | COMMIT
 Builds the programs with --config=release, and prints the directory that has them.
 
   --last-release  the release that this one upgrades from, as WORKSPACE names it
-  COMMIT          any commit of the history. It is built only once
+  COMMIT          any commit that builds, from release 0.2.0 on. It is built only once, after its own
+                  tools/setup.sh
   --conda         the present sources, in the environment of tools/conda.sh
 TEXT
 }
@@ -35,7 +36,13 @@ if [[ ! -d $cache/$commit ]]; then
   # Bazel leaves directories without write permission.
   trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
   git archive --prefix=sources/ "$commit" | tar -x -C "$work"
-  (cd "$work/sources" && BAZEL="bazel --batch --output_base=$work/output" build_programs "$cache/$commit.new")
+  # Each commit knows its own packages and targets.
+  (
+    cd "$work/sources"
+    tools/setup.sh
+    source tools/import_load.sh
+    BAZEL="bazel --batch --output_base=$work/output" build_programs "$cache/$commit.new"
+  ) >&2
   mv -T "$cache/$commit.new" "$cache/$commit"
 fi
 echo "$cache/$commit"
