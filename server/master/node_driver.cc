@@ -8,6 +8,8 @@
 #include "core/base/status_macros.h"
 #include "core/node/backends/factory.h"
 #include "core/node/raft/settings_agreement.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
 #include "os/wall_clock.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/storage_options.h"
@@ -81,6 +83,13 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   // As a NameNode's: the superuser is who runs it.
   config.self = {FindOwnUser(from.security), {from.superuser_group}, true, ""};
   return config;
+}
+
+bool IsFinalized(const node::Node& node) {
+  if (node.state() != nullptr) return node.state()->cluster_version() == ns::kNewestVersion;
+  // A follower of the backend `ots` has only the rows.
+  const auto limits = ns::ReadRecord<ns::SetLimits>(node.rows(), ns::MetaKey(ns::MetaRow::kLimits));
+  return limits.ok() && limits->has_value() && (*limits)->record.version == ns::kNewestVersion;
 }
 
 }  // namespace
@@ -199,6 +208,8 @@ absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
 
 void NodeDriver::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
   stalls_.OnHeard(hello.from, serving(), net::EventLoop::Now());
+  if (hello.from == node_->leader())
+    older_leader_ = hello.feature_level < ns::kNewestVersion ? hello.from : NodeId{};
   if (payload.view().starts_with(kForwardingPayload))
     return OnForwarding(hello.from, payload.view().substr(1));
   inputs_.push_back(node::PeerPayload{hello.from, std::move(payload), hello.feature_level});
@@ -376,11 +387,12 @@ protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
     local.role = status.serving ? Role::kLeader : Role::kFollower;
   }
   local.observes = status.observes;
+  local.finalized = status.phase == node::Phase::kRunning && IsFinalized(*node_);
+  local.leader_is_older = older_leader_ != NodeId{} && older_leader_ == node_->leader();
   if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(state(), ns)) {
     local.used = sums->bytes;
     local.capacity = sums->bytes;
     local.safe_mode = InSafeMode(*state(), ns);
-    local.finalized = state()->cluster_version() == ns::kNewestVersion;
     const ns::Namespace::FaultCounts faults = node_->state()->block_faults();
     local.missing_blocks = faults.missing;
     local.corrupt_blocks = faults.corrupt;

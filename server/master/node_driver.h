@@ -151,6 +151,7 @@ class NodeDriver final : public NodeClient,
   bool identity_final_ = false;
   bool followed_ = false;  // a leader that it heard, at the last call of AwaitsLeader
   Micros awaits_leader_until_;
+  NodeId older_leader_;  // its last message as the leader came from an earlier release
   bool started_ = false;
   bool draining_ = false;
   absl::Status fatal_;

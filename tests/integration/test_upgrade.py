@@ -6,15 +6,17 @@
 
 from pathlib import Path
 
-from harness import Client, random_file, run
+import pytest
+from harness import Client, random_file, run, wait_for
 
 MASTERS, DATA_SERVERS = ["master-1", "master-2", "master-3"], ["data-1", "data-2"]
 
 
-def test_older_release(check, option, programs, work, new_cluster):
+@pytest.mark.parametrize("backend", ["raft", "ots"])
+def test_older_release(check, option, programs, work, new_cluster, backend):
     assert option("old"), "--old must name the programs of the last release"
     old = Path(option("old")).resolve()
-    cluster = new_cluster(programs=old).start(data_servers=2, flags=["--mirror-dir"], groups=None)
+    cluster = new_cluster(programs=old).start(data_servers=2, flags=["--mirror-dir" if backend == "raft" else "--backend=ots"], groups=None)
     client, files = Client(work / "client", cluster.masters), []
 
     def use(what):
@@ -22,7 +24,8 @@ def test_older_release(check, option, programs, work, new_cluster):
         check.succeeds(f"{what}: a write", cluster.fs("-put", files[-1], "/"))
         for file in files[0], files[-1]:
             check.reads(f"{what}: a read", cluster.fs("-cat", f"/{file.name}"), file)
-        check.succeeds(f"{what}: equal states", cluster.jfs("-stateHash", "--wait", 60))
+        if backend == "raft":
+            check.succeeds(f"{what}: equal states", cluster.jfs("-stateHash", "--wait", 60))
 
     def switch(servers, to):
         cluster.bin = to
@@ -39,11 +42,26 @@ def test_older_release(check, option, programs, work, new_cluster):
     check.prints("the upgrade is open", "not finalized", dfsadmin("-upgrade", "query"))
     switch(DATA_SERVERS + MASTERS, old)
 
+    if backend == "raft":
+        switch(MASTERS[:2] + DATA_SERVERS, programs)
+        run(programs / "jindo", "master", "transfer", cluster.files.shown_address(3), "--conf", cluster.conf).must()
+        check.prints("an old leader blocks the finalization", "The leader runs an older version", dfsadmin("-finalizeUpgrade"))
+        switch(DATA_SERVERS, old)
     switch(MASTERS, programs)
     check.prints("an old data server blocks the finalization", "runs an older version", dfsadmin("-finalizeUpgrade"))
     switch(DATA_SERVERS, programs)
     check.succeeds("the finalization", dfsadmin("-finalizeUpgrade"))
     use("after the finalization")
+    query = dfsadmin("-upgrade", "query")
+    check.that("every master knows it", query.out.count("Upgrade finalized") == len(MASTERS), query)
+
+    cluster.terminate("data-1")
+    log = cluster.directory / "log/data-1.log"
+    log.unlink()
+    cluster.files.daemon("data-1", [str(old / "storaged"), "--conf", str(cluster.configurations("data-1")[0])]).start()
+    wait_for("the refusal of an old data server", lambda: "older than the cluster version" in log.read_text())
+    use("beside an old data server")
+    switch(["data-1"], programs)
 
     cluster.terminate("master-1")
     refused = run(old / "namespaced", "--conf", cluster.conf, timeout=60)

@@ -71,7 +71,7 @@ class DataServerTest : public testing::Test {
         kJindoProtocol, "reportDataServer",
         "id: 'server-1' hostName: 'worker' dataPort: 1 ipcPort: 2 httpPort: 3 capacity: 9 used: 1 "
         "remaining: 8 cluster: " +
-            std::to_string(cluster_));
+            std::to_string(cluster_) + " featureLevel: " + std::to_string(ns::kNewestVersion));
   }
   LocatedBlockProto AddBlock(const std::string& path) {
     return Call<AddBlockRequestProto, AddBlockResponseProto>(

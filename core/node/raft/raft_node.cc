@@ -568,7 +568,10 @@ void RaftNode::ApplyCommitted() {
       BeginsBeforeUpgrade(entry_at, {applier_.applied().index + 1, applier_.commit_end()})) {
     if (peers_.alone()) return StopOnError(RefuseOldLog());
     Report(Event::Severity::kWarning,
-           absl::StrCat(kOldLog, ": requesting a snapshot from the leader"));
+           absl::StrCat(
+               kOldLog,
+               ": requesting a snapshot from the leader. If all masters log this, none will come. ",
+               ns::kUpgradeAdvice));
     return LoseState(RefuseOldLog());
   }
   const absl::Status status =

@@ -9,12 +9,23 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
+#include "core/ns/api/cluster_version.h"
 #include "core/ns/recovery/loaded_row.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/records.h"
 #include "core/ns/rows/rows.h"
 
 namespace jfs::ns {
+namespace {
+
+// An older schema row is no reason to stop: the journal may go on with the finalization.
+bool IsSchemaOfLaterRelease(const outbox::RowValue& row) {
+  SchemaRecord schema;
+  return row.key == MetaKey(MetaRow::kSchema) && row.value.has_value() &&
+         DecodeRecord(*row.value, &schema) && schema.feature_level > kNewestVersion;
+}
+
+}  // namespace
 
 absl::StatusOr<JournalReplayer> JournalReplayer::Open(const kv::View& view, PlantedBugs bugs) {
   const std::string record_key = MetaKey(MetaRow::kMirror);
@@ -29,9 +40,7 @@ absl::StatusOr<JournalReplayer> JournalReplayer::Open(const kv::View& view, Plan
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with another namespace.backend.type. Give "
         "this master an empty directory. docs/operating/tablestore.md says how to change the "
-        "backend "
-        "of a "
-        "cluster");
+        "backend of a cluster");
   }
   JournalReplayer replayer(decoded, bugs);
   replayer.record_hash_ = RowHash(record_key, *record);
@@ -129,6 +138,7 @@ absl::Status JournalReplayer::Apply(const kv::View& view, const outbox::OutboxRo
   Changes changes(&view, batch, &detached_);
   for (const outbox::RowValue& other : row.others) {
     JFS_RETURN_IF_ERROR(Write(other.key, other.value, &changes));
+    if (IsSchemaOfLaterRelease(other)) return CheckSchema(changes.present);
     if (loading_) changed_.try_emplace(Hash64(other.key, 0), true);
   }
   for (const outbox::RowChange& change : row.changes) {

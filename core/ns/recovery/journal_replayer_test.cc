@@ -10,6 +10,7 @@
 #include "core/base/random.h"
 #include "core/kv/memory_store.h"
 #include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "core/ns/testing/random_commands.h"
 #include "core/ns/testing/test_world.h"
 #include "core/outbox/outbox_row.h"
@@ -75,7 +76,6 @@ class JournalReplayerTest : public testing::Test {
 TEST_F(JournalReplayerTest, IsTheSameStateAfterEveryRow) {
   Random random(1);
   SetLimits limits;
-  limits.retry_cache_millis = 60'000;
   limits.retry_cache_millis = 20'000;
   master_.Run(limits);
   Known known;
@@ -98,6 +98,21 @@ TEST_F(JournalReplayerTest, IsTheSameStateAfterEveryRow) {
     }
   }
   EXPECT_GT(remembered, 1000u) << "the commands remember nothing";
+}
+
+TEST_F(JournalReplayerTest, StopsAtTheFinalizationOfALaterRelease) {
+  const auto apply = [&](uint64_t version) {
+    Row first = RowsAfter(0).at(0);
+    for (outbox::RowValue& row : first.row.others) {
+      if (row.key == MetaKey(MetaRow::kSchema))
+        row.value = EncodeRecord(SchemaRecord{.feature_level = version});
+    }
+    kv::WriteBatch batch;
+    return JournalReplayer::Open(store_)->Apply(store_, first.row, first.chain, &batch);
+  };
+  EXPECT_EQ(apply(kFeatureLevel040 - 1), absl::OkStatus());
+  EXPECT_EQ(apply(kNewestVersion), absl::OkStatus());
+  EXPECT_TRUE(absl::IsFailedPrecondition(apply(kNewestVersion + 1)));
 }
 
 TEST_F(JournalReplayerTest, AnotherMasterGoesOnWithIt) {

@@ -204,6 +204,13 @@ void PlanRestoreFailedStorage(const ServiceFacts&, const RestoreFailedStorageReq
   AnswerWith(plan, FalseAnswer);
 }
 
+// A leader of an earlier release reports success, since it knows no newer version.
+Answer FinalizeOnFollower(const ServiceFacts&, const Plan&, const LocalState& state) {
+  if (state.leader_is_older)
+    return Failed(rpc::IoError("The leader runs an older version. Upgrade it first."));
+  return Serialized(FinalizeUpgradeResponseProto());
+}
+
 void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequestProto&,
                          Plan* plan) {
   for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
@@ -213,7 +220,7 @@ void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequest
                                   " runs an older version. Upgrade it first.")));
   }
   // `hdfs dfsadmin -finalizeUpgrade` checks that a master leads, and then calls all of them.
-  plan->answer_locally = EmptyLocally<FinalizeUpgradeResponseProto>;
+  plan->answer_locally = FinalizeOnFollower;
   Mutate(plan, ns::FinalizeUpgrade{}, EmptyAnswer<FinalizeUpgradeResponseProto>);
 }
 

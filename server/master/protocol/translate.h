@@ -187,9 +187,10 @@ struct LocalState {
   uint64_t capacity = 0, used = 0, remaining = 0;
   uint64_t missing_blocks = 0, corrupt_blocks = 0, incomplete_blocks = 0;  // in all namespaces
   bool safe_mode = false;
-  bool finalized = false;      // the cluster has the newest version
-  bool observes = false;       // as a follower, it answers reads of clients that ask for that
-  uint64_t trash_minutes = 0;  // the replicated fs.trash.interval
+  bool finalized = false;        // the cluster has the newest version
+  bool leader_is_older = false;  // it runs an earlier release
+  bool observes = false;         // as a follower, it answers reads of clients that ask for that
+  uint64_t trash_minutes = 0;    // the replicated fs.trash.interval
 };
 Answer AnswerLocally(const ServiceFacts& facts, const Plan& plan, const LocalState& state);
 // Return the answers to GroupsOf and RefreshGroups, once that is done.

@@ -95,6 +95,9 @@ void DataServerService::Heartbeat(RpcCall& call) {
   if (in.leaving()) {
     manager.servers().Leave(in.id());
     if (was_alive) spdlog::info(Concat("data server shutting down: id=", in.id()));
+  } else if (node_->state() != nullptr && in.featurelevel() < node_->state()->cluster_version()) {
+    return call.responder.Refuse(
+        rpc::IoError("This data server is older than the cluster version. Upgrade it."));
   } else {
     if (server->address.empty()) server->address = call.caller.address;
     server->rack = facts_->find_rack(server->address, server->host_name);

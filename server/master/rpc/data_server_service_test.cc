@@ -56,6 +56,9 @@ TEST_F(DataServerServiceTest, ReportsThatCannotBeRight) {
   report = Report("a");
   report.set_address("emr-worker-1");
   EXPECT_EQ(fault(report), "The address of a data server is a number, not a name.");
+  report = Report("a");
+  report.set_featurelevel(ns::kNewestVersion - 1);
+  EXPECT_THAT(fault(report), HasSubstr("older than the cluster version"));
   EXPECT_THAT(fault(Report("a b")), HasSubstr("The id of a data server"));
   EXPECT_THAT(Call("alice", "reportDataServer", Report("a")).error->message,
               HasSubstr("Superuser privilege is required for operation reportDataServer"));

@@ -139,6 +139,7 @@ class RpcTest : public testing::Test {
     ::jfs::jindo::ReportDataServerRequestProto in;
     in.set_id(id);
     in.set_hostname("host-" + id);
+    in.set_featurelevel(ns::kNewestVersion);
     in.set_dataport(8105);
     in.set_ipcport(8106);
     in.set_httpport(8107);
@@ -176,6 +177,7 @@ class RpcTest : public testing::Test {
                                .cluster = services_.facts.block_manager.cluster(),
                                .volumes = {volume}},
                               &report);
+    report.set_featurelevel(ns::kNewestVersion);
     EXPECT_TRUE(Call("root", "reportDataServer", report).ok());
   }
   blocks::Tasks TasksOf(const std::string& server) {
