@@ -86,7 +86,8 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
 }
 
 bool IsFinalized(const node::Node& node) {
-  if (node.state() != nullptr) return node.state()->cluster_version() == ns::kNewestVersion;
+  if (const ns::Namespace* state = node.state())
+    return !state->is_new() && state->cluster_version() == ns::kNewestVersion;
   // A follower of the backend `ots` has only the rows.
   const auto limits = ns::ReadRecord<ns::SetLimits>(node.rows(), ns::MetaKey(ns::MetaRow::kLimits));
   return limits.ok() && limits->has_value() && (*limits)->record.version == ns::kNewestVersion;

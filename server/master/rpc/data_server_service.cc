@@ -95,7 +95,8 @@ void DataServerService::Heartbeat(RpcCall& call) {
   if (in.leaving()) {
     manager.servers().Leave(in.id());
     if (was_alive) spdlog::info(Concat("data server shutting down: id=", in.id()));
-  } else if (node_->state() != nullptr && in.featurelevel() < node_->state()->cluster_version()) {
+  } else if (node_->state() != nullptr && !node_->state()->is_new() &&
+             in.featurelevel() < node_->state()->cluster_version()) {
     return call.responder.Refuse(
         rpc::IoError("This data server is older than the cluster version. Upgrade it."));
   } else {
