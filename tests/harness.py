@@ -10,6 +10,7 @@ import re
 import signal
 import socket
 import subprocess
+import tempfile
 import time
 from pathlib import Path
 
@@ -131,9 +132,26 @@ def virtualenv(requirements):
     return home / "bin"
 
 
+@locked("class-archive")
+def class_archive(hadoop_jars):
+    """Returns a class data sharing archive for these jars, which saves a third of the CPU time of a short JVM."""
+    archive = Path(hadoop_jars).parent.with_suffix(".jsa")
+    if not archive.exists():
+        with tempfile.TemporaryDirectory(dir=archive.parent) as work:
+            Path(work, "core-site.xml").write_text("<configuration/>")
+            # It finds no server, but has loaded the client by then.
+            run(*JVM, f"-XX:DumpLoadedClassList={work}/list", "-cp", f"{hadoop_jars}:{work}", "org.apache.hadoop.fs.FsShell", "-ls", "hdfs://localhost:1/")
+            run(*JVM, "-Xshare:dump", f"-XX:SharedClassListFile={work}/list", f"-XX:SharedArchiveFile={work}/archive", "-cp", hadoop_jars).must()
+            Path(work, "archive").rename(archive)
+    return archive
+
+
 def java(*arguments, conf=None):
     """Returns the command of a JVM with our classes, Hadoop's, and the configuration directory `conf`."""
-    return [*JVM, "-cp", f"{conf}:{class_path()}" if conf else class_path(), *arguments]
+    classes, hadoop_jars = class_path().split(":")
+    # The JVM ignores the archive unless its jars come first.
+    path = f"{hadoop_jars}:{conf}:{classes}" if conf else f"{hadoop_jars}:{classes}"
+    return [*JVM, f"-XX:SharedArchiveFile={class_archive(hadoop_jars)}", "-cp", path, *arguments]
 
 
 class Checks:

@@ -10,7 +10,7 @@ import socket
 import processes
 import pytest
 from engines import LOG4J, hadoop, maven, write_site
-from harness import HADOOP, JVM, PORTS, ROOT, class_path, run, wait_for
+from harness import HADOOP, JVM, PORTS, ROOT, class_path, java, run, wait_for
 from object_stores import installed
 from stock_session import HERE, open_session, same
 
@@ -40,7 +40,7 @@ class Hdfs:
         for name in "core", "hdfs":
             write_site(self.conf / f"{name}-site.xml", self.settings)
         (self.conf / "log4j.properties").write_text(LOG4J.replace("INFO", "WARN"))
-        self.java = [*JVM, "-cp", f"{self.conf}:{class_path()}"]
+        self.java = java(conf=self.conf)
         if version:
             for server in "hdfs", "journal", "datanode", "static":
                 (self.conf / "webapps" / server).mkdir(parents=True)

@@ -10,7 +10,7 @@ import socket
 import subprocess
 
 import pytest
-from harness import JVM, ROOT, class_path, run, spawn, wait_for
+from harness import ROOT, java, run, spawn, wait_for
 from local_cluster import OtsMock
 from master_pool import HOSTS, MasterPool, steady_load
 from processes import Daemon
@@ -33,7 +33,7 @@ def fetch(pool, name, path):
 def stock_shell(work, site, *arguments, flags=()):
     (work / "site").mkdir(exist_ok=True)
     (work / "site/core-site.xml").write_text(site)
-    return run(*JVM, *flags, "-cp", f"{work}/site:{class_path()}", "org.apache.hadoop.fs.FsShell", *arguments)
+    return run(*java(*flags, "org.apache.hadoop.fs.FsShell", *arguments, conf=work / "site"))
 
 
 def with_properties(site, lines):
