@@ -126,7 +126,7 @@ def jfs_cc_test(name, srcs = None, copts = [], deps = [], size = "small", main =
     deps = deps + ["@system//:gtest" if main else "@system//:gtest_main"]
     native.cc_test(
         name = name,
-        # .bazelrc does not optimize *_test.cc.
+        # .bazelrc compiles *_test.cc with -Og.
         srcs = _units(name, srcs or native.glob(["**/*_test.cc"]), "_test"),
         size = size,
         **dict(kwargs, **_compile("testing", copts, _linked(name, deps, True)))

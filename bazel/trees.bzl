@@ -6,7 +6,7 @@ into one archive from which the linker takes what a program or test needs.
 """
 
 # Each folder and its unit; subfolders follow their parent. Names in unnamed namespaces must be unique in a unit, which
-# tools/lint.sh checks with this list. .bazelrc optimizes *_warm less and *_cold not at all. They come last, because the
+# tools/lint.sh checks with this list. .bazelrc optimizes *_warm less and *_cold the least. They come last, because the
 # linker keeps the first copy of each inline function.
 _UNITS = {
     "server/master": "master",
