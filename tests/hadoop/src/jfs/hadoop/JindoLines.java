@@ -203,7 +203,8 @@ public final class JindoLines {
   private Result runJindo(String line) throws Exception {
     CommandLine command = CommandLine.parse(line, "jfs://test", jindoFiles.directory());
     Result result;
-    if (command.admin()) {
+    // Our shell creates files only with the default checksum, but must read and extend the others.
+    if (command.admin() || line.matches("-D dfs.(checksum.type|bytes-per-checksum)=.*")) {
       result = runInJava(command);
     } else {
       List<String> words = new ArrayList<>(List.of(jindo, "fs", "--masters", masters, "--user", command.user()));
@@ -233,7 +234,7 @@ public final class JindoLines {
     text = text.replace(hadoopFiles.directory().toString(), "<local>").replace(jindoFiles.directory().toString(), "<local>");
     text = text.replace("Usage: hadoop fs", "Usage: nameraft fs");
     text = text.replaceAll("(?s)Generic options supported are:\n.*?commandOptions\\]\n\n", "<options>\n");
-    text = text.replaceAll("(?s)Options in front of the command:\n.*?\n  jindo fs -verify[^\n]*\n(  jindo fs -[^\n]*\n)*", "<options>\n");
+    text = text.replaceAll("(?s)Options in front of the command:\n.*?\nCommands of our own[^\n]*\n", "<options>\n");
     if (line.startsWith("-help")) {
       // Usage lines and exit codes must be equal. The explanations, which both shells indent, are in our own words.
       text = text.replaceAll("(?m)^  .*\\n", "");
