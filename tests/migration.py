@@ -130,7 +130,9 @@ class Migration:
     def command(self, step, *arguments, machine="tool"):
         """Each machine has its own work directory."""
         flags = [] if step == "status" else ["--work-dir", self.work / machine, *self.flags]
-        return list(map(str, ["env", f"HADOOP_CONF_DIR={self.hdfs.conf}", f"NAMERAFT_CONF={self.cluster.conf}",
+        # The tool must find the realm by KRB5_CONFIG alone.
+        unset = ["-u", "JDK_JAVA_OPTIONS"] if "KRB5_CONFIG" in os.environ else []
+        return list(map(str, ["env", *unset, f"HADOOP_CONF_DIR={self.hdfs.conf}", f"NAMERAFT_CONF={self.cluster.conf}",
                               f"JFS_MIGRATE_TOOL={migration_tool()}", self.work / "nameraft", "migrate", step, *arguments, *flags]))
 
     def __call__(self, *arguments):

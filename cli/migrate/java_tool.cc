@@ -43,13 +43,6 @@ std::string FindJava() {
   return !home.empty() && access(java.c_str(), X_OK) == 0 ? java : "java";
 }
 
-absl::StatusOr<std::string> DefaultWorkDirectory() {
-  const std::string home = ToolVariable("HOME");
-  const std::string cache = ToolVariable("XDG_CACHE_HOME", home.empty() ? "" : home + "/.cache");
-  if (cache.empty()) return absl::FailedPreconditionError("set HOME or XDG_CACHE_HOME");
-  return cache + "/nameraft/migration";
-}
-
 absl::Status AddMastersOfTool(const ServiceFlags& flags, std::vector<std::string>* words) {
   JFS_ASSIGN_OR_RETURN(const Service service, FindService(flags));
   JFS_ASSIGN_OR_RETURN(const auto kerberos, FindKerberos(flags));
@@ -75,7 +68,6 @@ absl::Status AddMastersOfTool(const ServiceFlags& flags, std::vector<std::string
 absl::Status ExecJavaTool(const ServiceFlags* flags, const std::string& command,
                           const std::vector<std::string>& settings) {
   JFS_ASSIGN_OR_RETURN(const std::string tool, FindToolDirectory());
-  JFS_ASSIGN_OR_RETURN(const std::string work, DefaultWorkDirectory());
   std::vector<std::string> words = {FindJava(),
                                     "-XX:+UseSerialGC",
                                     "-Xms128m",
@@ -85,8 +77,7 @@ absl::Status ExecJavaTool(const ServiceFlags* flags, const std::string& command,
                                     Concat(tool, "/", kToolJar, ":", tool, "/lib/*:",
                                            ToolVariable("HADOOP_CONF_DIR", "/etc/hadoop/conf")),
                                     "nameraft.migrate.Launcher",
-                                    command,
-                                    "nameraft.work-dir=" + work};
+                                    command};
   if (flags != nullptr) JFS_RETURN_IF_ERROR(AddMastersOfTool(*flags, &words));
   words.insert(words.end(), settings.begin(), settings.end());
   std::vector<char*> argv(words.size() + 1);

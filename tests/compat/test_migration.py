@@ -13,6 +13,8 @@ import threading
 import time
 from subprocess import PIPE
 
+import pytest
+from engines import write_site
 from harness import run, spawn, wait_for
 from migration import PRINCIPAL, migration_tool, new_hdfs, new_migration  # noqa: F401
 from stock_session import BLOCK, HERE, same
@@ -163,12 +165,27 @@ def test_installation(check, work, programs):
         (work / folder).mkdir(parents=True)
     shutil.copy(programs / "jindo", work / "bin/nameraft")
     command = [work / "bin/nameraft", "migrate", "check", "no-image", "--work-dir", work / "tool"]
-    bare = {"PATH": work / "bin", "JAVA_HOME": "", "JFS_MIGRATE_TOOL": ""}
+    bare = {"PATH": work / "bin", "JAVA_HOME": "", "JFS_MIGRATE_TOOL": "", "HOME": "", "XDG_CACHE_HOME": ""}
     check.prints("without the tool", "install nameraft-migrate", run(*command, env=bare))
     (work / "share/nameraft/migrate").symlink_to(migration_tool())
     check.prints("without Java", "needs Java 17", run(*command, env=bare))
     (work / "bin/java").symlink_to(shutil.which("java"))
     check.prints("with only Java on the PATH", "no-image is neither a file nor a URI", run(*command, env=bare))
+    check.prints("without a home", "set HOME, or give --work-dir", run(*command[:-2], env=bare))
+    check.prints("with a home that is a file", "cannot write to /dev/null/.cache/nameraft/migration", run(*command[:-2], env={**bare, "HOME": "/dev/null"}))
+    shutil.copy(work / "share/nameraft/migrate/nameraft-migrate.jar", work)
+    check.prints("without its libraries", "reinstall the migration tool", run(*command, env={**bare, "JFS_MIGRATE_TOOL": work}))
+
+
+@pytest.mark.parametrize("codec", ["BZip2", "Gzip", "Lz4", "Snappy"])
+def test_site_configuration(check, work, programs, new_hdfs, codec):
+    """A NameNode's configuration compresses the image, and names classes that only its machine has."""
+    hdfs = new_hdfs(settings={"dfs.image.compress": "true", "dfs.image.compression.codec": f"org.apache.hadoop.io.compress.{codec}Codec"})
+    hdfs.java[hdfs.java.index("-cp") + 1] += f":{migration_tool()}/lib/*"  # For LZ4.
+    hdfs.format()
+    write_site(hdfs.conf / "core-site.xml", {"io.compression.codecs": "com.example.Codec", "hadoop.security.group.mapping": "com.example.Groups"})
+    check.succeeds("check", run(programs / "jindo", "migrate", "check", hdfs.home / f"a/current/fsimage_{0:019}", "--work-dir", work / "tool",
+                                env={"HADOOP_CONF_DIR": hdfs.conf, "JFS_MIGRATE_TOOL": migration_tool()}))
 
 
 @contextlib.contextmanager

@@ -244,7 +244,8 @@ final class Image {
       in.getChannel().position(section.getOffset());
       return new BufferedInputStream(
           FSImageUtil.wrapInputStreamForCompression(
-              new Configuration(),
+              // The site's list of codecs may name some that are not installed here.
+              new Configuration(false),
               summary.getCodec(),
               new LimitInputStream(in, section.getLength())));
     }

@@ -11,7 +11,10 @@ public final class Launcher {
       System.err.printf(
           "migrate: needs Java 17 or later, but %s is Java %s: set JAVA_HOME to a newer one%n",
           System.getProperty("java.home"), System.getProperty("java.version"));
-      System.exit(1);
+    } catch (NoClassDefFoundError e) {
+      System.err.printf("migrate: a library is missing: reinstall the migration tool (%s)%n", e);
     }
+    // Main does not return.
+    System.exit(1);
   }
 }

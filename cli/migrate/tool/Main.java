@@ -6,6 +6,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.channels.FileLock;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.util.ArrayList;
@@ -13,10 +14,12 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.hdfs.HdfsConfiguration;
 import org.apache.hadoop.security.SecurityUtil;
+import org.apache.hadoop.security.ShellBasedUnixGroupsMapping;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.util.ThreadUtil;
 import org.apache.hadoop.util.Time;
@@ -79,12 +82,20 @@ public final class Main {
   }
 
   private static void logIn(Configuration conf) throws IOException {
+    // Unlike the other commands, Java ignores this variable. It takes only one file.
+    Arrays.stream(variable("KRB5_CONFIG").split(":"))
+        .filter(name -> new File(name).isFile())
+        .findFirst()
+        .ifPresent(name -> System.getProperties().putIfAbsent("java.security.krb5.conf", name));
     String key = "hadoop.security.authentication", source = conf.getTrimmed(key);
     if (!conf.get(Masters.OVERRIDE + key, source).equalsIgnoreCase(source)) {
       conf.set(key, "kerberos");
       conf.setBoolean("ipc.client.fallback-to-simple-auth-allowed", true);
     }
-    UserGroupInformation.setConfiguration(conf);
+    // The tool needs no groups, and a NameNode's mapping may need files or code of its machine.
+    Configuration login = new Configuration(conf);
+    login.set("hadoop.security.group.mapping", ShellBasedUnixGroupsMapping.class.getName());
+    UserGroupInformation.setConfiguration(login);
     if (conf.get("nameraft.keytab") != null)
       SecurityUtil.login(conf, "nameraft.keytab", "nameraft.principal");
   }
@@ -172,9 +183,23 @@ public final class Main {
   }
 
   static File workDirectory(Configuration conf, String name) throws IOException {
-    return Files.createDirectories(
-            Paths.get(conf.get("nameraft.work-dir"), name.replaceAll("[^\\w-]", "_")))
-        .toFile();
+    String root = conf.get("nameraft.work-dir");
+    if (root == null) root = cacheDirectory() + "/nameraft/migration";
+    try {
+      return Files.createDirectories(Paths.get(root, name.replaceAll("[^\\w-]", "_"))).toFile();
+    } catch (IOException e) {
+      throw new IOException("cannot write to " + root + " (--work-dir): " + describe(e));
+    }
+  }
+
+  private static String cacheDirectory() throws Refusal {
+    if (!variable("XDG_CACHE_HOME").isEmpty()) return variable("XDG_CACHE_HOME");
+    if (variable("HOME").isEmpty()) throw new Refusal("set HOME, or give --work-dir");
+    return variable("HOME") + "/.cache";
+  }
+
+  private static String variable(String name) {
+    return System.getenv().getOrDefault(name, "");
   }
 
   /** Keeps others from running this command until the process ends. */
@@ -208,9 +233,18 @@ public final class Main {
     return true;
   }
 
-  /** Returns the message without the stack trace that a NameNode adds. */
+  /** Returns the message and its root cause, without the stack trace that a NameNode adds. */
   static String describe(Throwable error) {
-    boolean speaks = error instanceof IOException && error.getMessage() != null;
+    String text = messageOf(error), cause = messageOf(ExceptionUtils.getRootCause(error));
+    return text.contains(cause) ? text : text + ": " + cause;
+  }
+
+  private static String messageOf(Throwable error) {
+    // The message of a FileSystemException may be only a path.
+    boolean speaks =
+        error instanceof IOException
+            && !(error instanceof FileSystemException)
+            && error.getMessage() != null;
     return (speaks ? error.getMessage() : error.toString())
         .replaceAll("\n\tat .*|; For more details see.*", "")
         .strip();
