@@ -103,12 +103,13 @@ public final class Main {
   private static boolean check(Configuration conf) throws IOException {
     String name = conf.get("nameraft.source");
     File scratch = workDirectory(conf, "check"),
-        file = new File(name),
+        file = new File(name.replaceFirst("^file://", "")),
         download = new File(scratch, "fsimage");
     lock(scratch, "check");
     try {
+      if (file.isDirectory()) throw new Refusal("%s is a directory: name a file fsimage_N", name);
       if (file.exists()) return Survey.print(new Image(file), scratch);
-      if (!name.contains("://"))
+      if (!name.startsWith("hdfs://"))
         throw new Refusal("%s is neither a file nor a URI such as hdfs://prod", name);
       Source source = new Source(name, conf);
       source.fetchImage("latest", download);

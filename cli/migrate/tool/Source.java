@@ -39,14 +39,14 @@ final class Source {
     if (!name.matches("hdfs://[^/]+/?"))
       throw new Refusal("the source is a whole HDFS, as in hdfs://prod; not %s", name);
     uri = URI.create(name);
+    if (site.getResource("hdfs-site.xml") == null)
+      Main.warn("HADOOP_CONF_DIR is not set, or has no hdfs-site.xml");
     if (!HAUtil.isHAEnabled(site, uri.getHost())
         && DFSUtilClient.getNNAddress(uri).isUnresolved()) {
       throw new Refusal(
           "%s is neither a host nor one of the nameservices %s of HADOOP_CONF_DIR",
           uri.getHost(), DFSUtilClient.getNameServiceIds(site));
     }
-    if (site.getResource("hdfs-site.xml") == null)
-      Main.warn("HADOOP_CONF_DIR is not set, or has no hdfs-site.xml");
     conf = configure(uri, site);
     if (isHa()) askSilentNameNodesLast();
     client = new DFSClient(uri, conf);
