@@ -1,4 +1,4 @@
-"""`nameraft migrate` from older releases of Hadoop, and from the images and logs in Hadoop's own tests.
+"""`nameraft migrate` from older releases of Hadoop, over HTTPS, and from the images and logs in Hadoop's own tests.
 
 The older releases run on Java 8, which micromamba installs.
 
@@ -11,8 +11,9 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from harness import CACHE, run
-from migration import NAMENODE, new_hdfs, new_migration  # noqa: F401
+from engines import write_site
+from harness import CACHE, free_port, java, run
+from migration import NAMENODE, PRINCIPAL, new_hdfs, new_migration  # noqa: F401
 from object_stores import installed
 from stock_session import BLOCK
 
@@ -39,6 +40,27 @@ def test_release(check, superuser, cluster, new_hdfs, new_migration, version, ha
     if version == "2.7.7":
         hdfs.restart()  # A failed rename can change the time of a directory without an edit.
     check.succeeds("verify", migrate("verify", "--data"))
+    migrate.compare(check)
+
+
+def test_https(check, work, kdc, cluster, new_hdfs, new_migration):
+    """The truststore's password is in a credential store of the source."""
+    keys, password = work / "keys.p12", "changeit"
+    run("keytool", "-genkeypair", "-keyalg", "RSA", "-dname", "CN=localhost", "-keystore", keys, "-storepass", password).must()
+    hdfs = new_hdfs(kdc=kdc, settings={"dfs.http.policy": "HTTPS_ONLY", "dfs.namenode.https-address": f"localhost:{free_port()}",
+                                       "dfs.datanode.https.address": "localhost:0"})
+    write_site(hdfs.conf / "ssl-server.xml", {"ssl.server.keystore.location": keys, "ssl.server.keystore.password": password})
+    hdfs.start()
+    kdc.secure(cluster, data_servers=1)
+    provider = f"jceks://hdfs@{hdfs.nodes['a']}/passwords.jceks"
+    run(*java("org.apache.hadoop.security.alias.CredentialShell", "create", "ssl.client.truststore.password", "-value", password,
+              "-provider", provider, conf=hdfs.conf)).must()
+    write_site(hdfs.conf / "ssl-client.xml", {"ssl.client.truststore.location": keys, "hadoop.security.credential.provider.path": provider})
+    migrate = new_migration(hdfs, cluster, ["--keytab", kdc.directory / "nn.keytab", "--principal", PRINCIPAL])
+    migrate("check", hdfs.uri).must()
+    migrate.load_image()
+    migrate.client.write(f"{hdfs.uri}/file", BLOCK + 100)
+    check.succeeds("cutover", migrate("cutover", "--force"))
     migrate.compare(check)
 
 

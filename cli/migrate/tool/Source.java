@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.hdfs.DFSClient;
 import org.apache.hadoop.hdfs.DFSUtil;
 import org.apache.hadoop.hdfs.DFSUtilClient;
@@ -50,6 +51,9 @@ final class Source {
     conf = configure(uri, site);
     if (isHa()) askSilentNameNodesLast();
     client = new DFSClient(uri, conf);
+    // ssl-client.xml may name a credential store in the source. Hadoop opens it without the site's
+    // configuration, which works only if the file system is in its cache already.
+    FileSystem.get(uri, conf);
     nameNodes =
         isHa()
             ? DFSUtilClient.getHaNnRpcAddresses(conf).get(uri.getHost()).values()
