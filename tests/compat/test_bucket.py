@@ -137,6 +137,7 @@ def test_bucket(check, option, seed, work, bucket, cluster):
 
     # Only one server is left, and its cache is empty.
     cluster("kill-data", 1)
+    shutil.rmtree(cluster.directory / "data-1/cache")
     cluster("start")
     cluster("kill-data", 2)
     bucket.disturb("share", 0)

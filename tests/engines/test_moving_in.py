@@ -8,7 +8,7 @@ import shutil
 import pytest
 from engines import write_site
 from migration import PRINCIPAL, new_hdfs, new_migration  # noqa: F401
-from test_hbase import NETTY, ask, start_region_server  # noqa: F401
+from test_hbase import NETTY, ask, start_region_server, zone  # noqa: F401
 from test_yarn import yarn  # noqa: F401
 
 # By default, each of the job's jars would take 400 ms.
