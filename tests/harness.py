@@ -132,6 +132,7 @@ def virtualenv(requirements):
     return home / "bin"
 
 
+@functools.cache
 @locked("class-archive")
 def class_archive(hadoop_jars):
     """Returns a class data sharing archive for these jars, which saves a third of the CPU time of a short JVM."""
@@ -146,11 +147,11 @@ def class_archive(hadoop_jars):
     return archive
 
 
-def java(*arguments, conf=None):
-    """Returns the command of a JVM with our classes, Hadoop's, and the configuration directory `conf`."""
+def java(*arguments, conf=None, more_jars=None):
+    """Returns the command of a JVM with our classes, Hadoop's, the configuration directory `conf`, and a directory of jars."""
     classes, hadoop_jars = class_path().split(":")
     # The JVM ignores the archive unless its jars come first.
-    path = f"{hadoop_jars}:{conf}:{classes}" if conf else f"{hadoop_jars}:{classes}"
+    path = ":".join(str(part) for part in (hadoop_jars, conf, classes, more_jars and f"{more_jars}/*") if part)
     return [*JVM, f"-XX:SharedArchiveFile={class_archive(hadoop_jars)}", "-cp", path, *arguments]
 
 

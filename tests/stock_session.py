@@ -8,7 +8,7 @@ from subprocess import PIPE
 
 import pytest
 from engines import write_site
-from harness import HADOOP, JVM, Client, class_path, jars, java, spawn
+from harness import HADOOP, Client, jars, java, spawn
 
 HERE = "jfs://test"
 BLOCK = 1 << 20
@@ -57,8 +57,8 @@ def open_session(conf, cluster, settings=()):
     site = conf / "hdfs-site.xml"
     write_site(site, {"dfs.blocksize": BLOCK, "dfs.replication": 1, "dfs.client.block.write.locateFollowingBlock.initial.delay.ms": 20,
                       **dict(settings)}, site.read_text())
-    path = f"{conf}:{class_path()}:{jars(HADOOP / 'distcp.xml', 'distcp')}/*"
-    with spawn(*JVM, "-cp", path, "jfs.hadoop.SnapshotClient", stdin=PIPE, stdout=PIPE, text=True) as process:
+    command = java("jfs.hadoop.SnapshotClient", conf=conf, more_jars=jars(HADOOP / "distcp.xml", "distcp"))
+    with spawn(*command, stdin=PIPE, stdout=PIPE, text=True) as process:
         yield Session(process, conf)
 
 
