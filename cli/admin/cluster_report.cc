@@ -289,6 +289,8 @@ std::string FormatReport(const ReportFacts& facts) {
     for (const std::string& name : cluster.namespaces()) names += Concat(" ", name);
     line("Cluster: ", cluster.cluster());
     line("Namespaces:", names);
+    if (FieldOfLeader(facts, "upgrading") == "1")
+      line("Upgrade: not finalized, see docs/operating/upgrades.md");
   }
   line("Masters:");
   for (const MasterLine& master : facts.masters) line("  ", master.address, " ", master.role);
@@ -333,6 +335,7 @@ std::string FormatReportJson(const ReportFacts& facts) {
     const ClusterReport& cluster = *facts.cluster;
     const DataTotals totals = AddUp(cluster);
     out["version"] = cluster.version();
+    out["upgrading"] = FieldOfLeader(facts, "upgrading") == "1";
     out["cluster"] = cluster.cluster();
     out["namespaces"] = Json::array();
     for (const std::string& name : cluster.namespaces()) out["namespaces"].push_back(name);

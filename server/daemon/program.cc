@@ -20,6 +20,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "os/system_names.h"
+#include "os/version.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/exposure.h"
 #include "server/daemon/log_file.h"
@@ -105,6 +106,7 @@ std::vector<std::string> ListWarnings(const KeyTable& keys, const Settings& sett
 int Serve(const Startup& startup, const KeyTable& keys, const Settings& settings,
           const std::function<absl::StatusOr<Settings>()>& load_settings) {
   constexpr char kCannotStart[] = "cannot start";
+  spdlog::info(Concat("starting version ", os::FullVersion()));
   absl::StatusOr<std::unique_ptr<net::EventLoop>> loop = net::EventLoop::Create();
   if (!loop.ok()) return Fail(kCannotStart, loop.status());
   std::unique_ptr<Daemon> daemon;

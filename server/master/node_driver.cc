@@ -284,7 +284,17 @@ void NodeDriver::Perform(node::Output output) {
   if (output.fatal.ok() && !jobs.failed().ok()) output.fatal = jobs.failed();
   const bool reconfigured = output.reconfigured;
   node::Perform(std::move(output), this);
-  if (running()) UpdateIdentity(reconfigured);
+  if (!running()) return;
+  LogUpgrade();
+  UpdateIdentity(reconfigured);
+}
+
+void NodeDriver::LogUpgrade() {
+  if (state() == nullptr || state()->is_new()) return;
+  const bool upgrading = !IsFinalized(*node_);
+  if (std::exchange(upgrading_, upgrading) == upgrading) return;
+  spdlog::info(upgrading ? "the upgrade is not finalized, so newer features are off"
+                         : "the upgrade is finalized");
 }
 
 void NodeDriver::Report(const std::vector<Event>& events) { LogEvents(events); }

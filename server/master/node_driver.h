@@ -112,6 +112,7 @@ class NodeDriver final : public NodeClient,
   void OnGone(NodeId peer) override { Deliver(raft::PeerGone{peer}); }
   void Perform(node::Output output);
   void UpdateIdentity(bool reconfigured);
+  void LogUpgrade();
 
   // What node::Perform calls.
   friend void node::Perform<NodeDriver>(node::Output output, NodeDriver* driver);
@@ -151,7 +152,8 @@ class NodeDriver final : public NodeClient,
   bool identity_final_ = false;
   bool followed_ = false;  // a leader that it heard, at the last call of AwaitsLeader
   Micros awaits_leader_until_;
-  NodeId older_leader_;  // its last message as the leader came from an earlier release
+  NodeId older_leader_;     // its last message as the leader came from an earlier release
+  bool upgrading_ = false;  // as last logged
   bool started_ = false;
   bool draining_ = false;
   absl::Status fatal_;

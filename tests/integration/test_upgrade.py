@@ -4,18 +4,39 @@
   --old DIR  the programs of the last release
 """
 
+import shutil
 from pathlib import Path
 
 import pytest
 from harness import Client, random_file, run, wait_for
 
+DFSADMIN = "org.apache.hadoop.hdfs.tools.DFSAdmin"
 MASTERS, DATA_SERVERS = ["master-1", "master-2", "master-3"], ["data-1", "data-2"]
 
 
-@pytest.mark.parametrize("backend", ["raft", "ots"])
-def test_older_release(check, option, programs, work, new_cluster, backend):
+@pytest.fixture
+def old(option):
     assert option("old"), "--old must name the programs of the last release"
-    old = Path(option("old")).resolve()
+    return Path(option("old")).resolve()
+
+
+def test_empty_master(check, old, programs, work, new_cluster):
+    """A master with a new disk knows no cluster version until it hears from a leader."""
+    cluster = new_cluster(programs=old).start(groups=None)
+    for master in MASTERS:
+        cluster.terminate(master)
+    shutil.rmtree(cluster.files.data(1))
+    Path(cluster.files.data(1)).mkdir()
+    log = cluster.directory / "log/master-1.log"
+    log.unlink()
+    cluster.files.daemon("master-1", [str(programs / "namespaced"), "--conf", cluster.conf]).start()
+    wait_for("the empty master", lambda: "still waiting for master 2" in log.read_text())
+    query = Client(work / "client", cluster.masters).run(DFSADMIN, "-fs", f"hdfs://{cluster.masters.split(',')[0]}", "-upgrade", "query")
+    check.prints("the empty master", "not finalized", query)
+
+
+@pytest.mark.parametrize("backend", ["raft", "ots"])
+def test_older_release(check, old, programs, work, new_cluster, backend):
     cluster = new_cluster(programs=old).start(data_servers=2, flags=["--mirror-dir" if backend == "raft" else "--backend=ots"], groups=None)
     client, files = Client(work / "client", cluster.masters), []
 
@@ -35,11 +56,16 @@ def test_older_release(check, option, programs, work, new_cluster, backend):
             use(f"{server} is {'old' if to == old else 'new'}")
 
     def dfsadmin(*arguments):
-        return client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", *arguments)
+        return client.run(DFSADMIN, *arguments)
+
+    def logs():
+        return "".join((cluster.directory / f"log/{master}.log").read_text() for master in MASTERS)
 
     use("before the upgrade")
     switch(MASTERS + DATA_SERVERS, programs)
     check.prints("the upgrade is open", "not finalized", dfsadmin("-upgrade", "query"))
+    check.prints("the status", "Upgrade: not finalized", cluster.jfs("-report"))
+    check.prints("the logs", "the upgrade is not finalized", logs())
     switch(DATA_SERVERS + MASTERS, old)
 
     if backend == "raft":
@@ -54,6 +80,8 @@ def test_older_release(check, option, programs, work, new_cluster, backend):
     use("after the finalization")
     query = dfsadmin("-upgrade", "query")
     check.that("every master knows it", query.out.count("Upgrade finalized") == len(MASTERS), query)
+    check.prints("the logs", "the upgrade is finalized", logs())
+    check.that("the status names no upgrade", "Upgrade:" not in cluster.jfs("-report").must())
 
     cluster.terminate("data-1")
     log = cluster.directory / "log/data-1.log"

@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "core/block_manager/volume_health.h"
 #include "core/blocks/block_token.h"
+#include "core/ns/api/cluster_version.h"
 #include "core/ns/api/migration.h"
 #include "net/event_loop.h"
 #include "net/host_list.h"
@@ -182,7 +183,10 @@ void AdminService::MetaStatus(RpcCall& call) {
       field->set_value(Concat(value));
     };
     if (least > 1) add("min_replication", least);
-    if (node_->state() != nullptr && node_->state()->migration().active()) add("migrating", 1);
+    if (const ns::Namespace* const state = node_->state()) {
+      if (state->migration().active()) add("migrating", 1);
+      if (state->cluster_version() < ns::kNewestVersion) add("upgrading", 1);
+    }
   }
   call.responder.Succeed(out.SerializeAsString());
 }
