@@ -404,7 +404,10 @@ Position Namespace::position() const { return impl_->state().position(); }
 
 uint64_t Namespace::state_hash() const { return impl_->state().state_hash; }
 
-bool Namespace::is_new() const { return impl_->state().is_new(); }
+std::optional<uint64_t> Namespace::cluster_version() const {
+  if (impl_->state().is_new()) return std::nullopt;
+  return limits().version;
+}
 
 Namespace::Totals Namespace::totals(NamespaceId ns) const {
   const Directory* const root = impl_->state().Root(ns);

@@ -84,9 +84,9 @@ class Namespace {
   // their states differ. Apply keeps it up to date. It has a row of its own, so that Open need not
   // read all files. fsck computes it again.
   uint64_t state_hash() const;
-  // Returns whether no entry has been applied yet. The first one sets the cluster version.
-  bool is_new() const;
-  uint64_t cluster_version() const { return limits().version; }
+  // Returns nothing if no entry has been applied yet: the first one sets it.
+  std::optional<uint64_t> cluster_version() const;
+  bool is_new() const { return !cluster_version().has_value(); }
 
   using Totals = TreeTotals;
   Totals totals(NamespaceId ns) const;

@@ -202,6 +202,7 @@ void Master::Start() {
     if (trash_.has_value() && !driver_->draining()) trash_->Tick();
     if (zones_.has_value()) zones_->Tick();
     driver_->AcceptPlace();
+    driver_->LogUpgrade();
     PublishStatus();
   });
   // An empty task starts the next loop iteration at once.

@@ -8,8 +8,6 @@
 #include "core/base/status_macros.h"
 #include "core/node/backends/factory.h"
 #include "core/node/raft/settings_agreement.h"
-#include "core/ns/rows/keys.h"
-#include "core/ns/rows/rows.h"
 #include "os/wall_clock.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/storage_options.h"
@@ -83,14 +81,6 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   // As a NameNode's: the superuser is who runs it.
   config.self = {FindOwnUser(from.security), {from.superuser_group}, true, ""};
   return config;
-}
-
-bool IsFinalized(const node::Node& node) {
-  if (const ns::Namespace* state = node.state())
-    return !state->is_new() && state->cluster_version() == ns::kNewestVersion;
-  // A follower of the backend `ots` has only the rows.
-  const auto limits = ns::ReadRecord<ns::SetLimits>(node.rows(), ns::MetaKey(ns::MetaRow::kLimits));
-  return limits.ok() && limits->has_value() && (*limits)->record.version == ns::kNewestVersion;
 }
 
 }  // namespace
@@ -285,13 +275,13 @@ void NodeDriver::Perform(node::Output output) {
   const bool reconfigured = output.reconfigured;
   node::Perform(std::move(output), this);
   if (!running()) return;
-  LogUpgrade();
   UpdateIdentity(reconfigured);
 }
 
 void NodeDriver::LogUpgrade() {
-  if (state() == nullptr || state()->is_new()) return;
-  const bool upgrading = !IsFinalized(*node_);
+  const UpgradeState upgrade = UpgradeStateOf(*this);
+  if (upgrade == UpgradeState::kUnknown) return;
+  const bool upgrading = upgrade == UpgradeState::kOpen;
   if (std::exchange(upgrading_, upgrading) == upgrading) return;
   spdlog::info(upgrading ? "the upgrade is not finalized, so newer features are off"
                          : "the upgrade is finalized");
@@ -398,7 +388,8 @@ protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
     local.role = status.serving ? Role::kLeader : Role::kFollower;
   }
   local.observes = status.observes;
-  local.finalized = status.phase == node::Phase::kRunning && IsFinalized(*node_);
+  local.finalized =
+      status.phase == node::Phase::kRunning && UpgradeStateOf(*this) == UpgradeState::kFinalized;
   local.leader_is_older = older_leader_ != NodeId{} && older_leader_ == node_->leader();
   if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(state(), ns)) {
     local.used = sums->bytes;

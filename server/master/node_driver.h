@@ -66,6 +66,8 @@ class NodeDriver final : public NodeClient,
   // If the meta directory is a copy and the master votes again, records that the master's promises
   // are in this place from now on. Call it now and then.
   void AcceptPlace();
+  // Logs an open upgrade, and its finalization, once each. Call it now and then.
+  void LogUpgrade();
   // Returns whether this master has just lost its leader, and expects another one at any moment.
   bool AwaitsLeader();
 
@@ -112,7 +114,6 @@ class NodeDriver final : public NodeClient,
   void OnGone(NodeId peer) override { Deliver(raft::PeerGone{peer}); }
   void Perform(node::Output output);
   void UpdateIdentity(bool reconfigured);
-  void LogUpgrade();
 
   // What node::Perform calls.
   friend void node::Perform<NodeDriver>(node::Output output, NodeDriver* driver);

@@ -95,7 +95,8 @@ void CommittedHistory::Observe(NodeId node, raft::Term in, const raft::Entry& en
   next.payload = entry.payload;
   Execute(next, entry);
   next.state_hash = namespace_->state_hash();
-  if (namespace_->cluster_version() < ns::kVersion040) last_old_entry_ = index;
+  if (namespace_->cluster_version().value_or(ns::kNewestVersion) < ns::kVersion040)
+    last_old_entry_ = index;
   next.sequence = model_.sequence();
   next.version = model_.version();
   next.readable =

@@ -91,7 +91,7 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
 // As with NameNodes, the file of the master that leads counts.
 ns::SetLimits LeaderTasks::WantedLimits() const {
   ns::SetLimits wanted = config_.limits;
-  if (!state().is_new()) wanted.version = state().cluster_version();
+  wanted.version = state().cluster_version().value_or(wanted.version);
   return wanted;
 }
 

@@ -286,10 +286,11 @@ void RaftNode::OnClientCommand(ClientCommand call) {
 
 // An older master would stop at a command that it does not know, so none may reach the log.
 std::optional<ns::Reply> RaftNode::RefuseIfTooNew(const ns::Operation& operation) const {
-  if (ns::InfoOf(operation).since > state()->cluster_version())
+  const uint64_t version = state()->cluster_version().value_or(ns::kNewestVersion);
+  if (ns::InfoOf(operation).since > version)
     return ns::Reply{.code = ns::Code::kNotFinalized, .arguments = {"This call"}};
   const auto* const finalize = std::get_if<ns::FinalizeUpgrade>(&operation);
-  if (finalize == nullptr || finalize->version <= state()->cluster_version()) return std::nullopt;
+  if (finalize == nullptr || finalize->version <= version) return std::nullopt;
   const NodeId old = peers_.FindTooOld(now_, finalize->version);
   if (old == NodeId{} || config_.bugs.Has(PlantedBug::kU01NewCallsInUpgrade)) return std::nullopt;
   return ns::Reply{.code = ns::Code::kMasterTooOld, .arguments = {absl::StrCat(old.value)}};

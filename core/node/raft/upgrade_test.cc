@@ -33,7 +33,7 @@ class UpgradeTest : public ::testing::Test {
     cluster_.Run(kSecond);
   }
   ns::Reply Call(const ns::Operation& operation) { return cluster_.Call(leader_, operation).reply; }
-  uint64_t VersionOf(size_t master) { return cluster_.node(master).state()->cluster_version(); }
+  auto VersionOf(size_t master) { return cluster_.node(master).state()->cluster_version(); }
 
   Cluster cluster_ = ClusterOfVersion(3, ns::kVersion040);
   const size_t leader_ = cluster_.AwaitLeader();

@@ -47,10 +47,9 @@ void ExpectRefusedUnchanged(TestWorld* world, const std::string& advice) {
 
 TEST(ClusterVersionTest, ANewStateHasTheNewest) {
   TestWorld world{TestWorld::Empty{}};
-  EXPECT_TRUE(world.ns().is_new());
+  EXPECT_EQ(world.ns().cluster_version(), std::nullopt);
   world.Run(SetLimits{});
   world.Reopen();
-  EXPECT_FALSE(world.ns().is_new());
   EXPECT_EQ(world.ns().cluster_version(), kNewestVersion);
   EXPECT_EQ(FeatureLevelIn(world), kNewestVersion);
 }

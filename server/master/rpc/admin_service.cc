@@ -183,10 +183,8 @@ void AdminService::MetaStatus(RpcCall& call) {
       field->set_value(Concat(value));
     };
     if (least > 1) add("min_replication", least);
-    if (const ns::Namespace* const state = node_->state()) {
-      if (state->migration().active()) add("migrating", 1);
-      if (state->cluster_version() < ns::kNewestVersion) add("upgrading", 1);
-    }
+    if (node_->state() != nullptr && node_->state()->migration().active()) add("migrating", 1);
+    if (UpgradeStateOf(*node_) == UpgradeState::kOpen) add("upgrading", 1);
   }
   call.responder.Succeed(out.SerializeAsString());
 }

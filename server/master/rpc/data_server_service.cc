@@ -95,8 +95,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
   if (in.leaving()) {
     manager.servers().Leave(in.id());
     if (was_alive) spdlog::info(Concat("data server shutting down: id=", in.id()));
-  } else if (node_->state() != nullptr && !node_->state()->is_new() &&
-             in.featurelevel() < node_->state()->cluster_version()) {
+  } else if (in.featurelevel() < FindClusterVersion(*node_).value_or(0)) {
     return call.responder.Refuse(
         rpc::IoError("This data server is older than the cluster version. Upgrade it."));
   } else {

@@ -69,6 +69,11 @@ class NodeClient {
 // Returns the error for a call that only a serving master can answer.
 rpc::IpcError NotServingError(const NodeClient& node, protocol::Category category);
 
+// Returns nothing while this master starts, or has an empty state. It may read a row.
+std::optional<uint64_t> FindClusterVersion(const NodeClient& node);
+enum class UpgradeState : uint8_t { kUnknown, kOpen, kFinalized };
+UpgradeState UpgradeStateOf(const NodeClient& node);
+
 bool InSafeMode(const ns::Namespace& state, ns::NamespaceId ns);
 // Returns nothing if `state` is null or has no such namespace.
 std::optional<ns::Namespace::Totals> TotalsOf(const ns::Namespace* state, ns::NamespaceId ns);
