@@ -20,12 +20,15 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "net/http/html.h"
 #include "net/http/work_slots.h"
+#include "net/log_limit.h"
 #include "os/thread_pool.h"
+#include "spdlog/spdlog.h"
 
 namespace jfs::net {
 namespace {
@@ -525,6 +528,7 @@ class StatusServer::Impl {
         const bool greedy = ++held[visitor->work.owner] > room / 2;
         excess = ++place > room && greedy;
       }
+      if (excess) LogShedding(visitor->work.owner, room);
       if (excess || ((visitor->slot || sweep) && HasHungUp(visitor->fd))) {
         Dismiss(visitor);
         Resume(visitor);
@@ -534,6 +538,15 @@ class StatusServer::Impl {
       return visitor->slot != nullptr;
     });
     return dropped;
+  }
+
+  // The client gets no response, so only the log can tell the reason.
+  void LogShedding(const std::string& owner, size_t room) {
+    const std::optional<std::string> more = log_limit_.Admit("overload", Now());
+    if (!more.has_value()) return;
+    spdlog::warn(Concat("the HTTP port is overloaded, closing a connection of user ",
+                        absl::CHexEscape(owner.substr(0, 100)), ": at most ", options_.max_work,
+                        " requests run and ", room, " wait", *more));
   }
 
   void NoteAnswer(Visitor* visitor) const {
@@ -612,6 +625,7 @@ class StatusServer::Impl {
   std::list<Visitor*> waiting_;  // for a slot, the oldest first
   Micros next_sweep_;
   Micros overloaded_since_ = kNever;
+  LogLimit log_limit_{60 * kSecond};
   std::thread thread_;
   std::mutex mutex_;
   std::shared_ptr<const StatusSnapshot> snapshot_;  // guarded by mutex_

@@ -1,15 +1,14 @@
 """Many open uploads and slow readers of one user over WebHDFS, while another user lists a directory and reads a file.
 
-The second case has more requests than the data server serves at once, so they must wait.
+With a limit of 40, the data server must let 120 requests wait. Of 1,000, it may shed some, depending on how many files it
+may open. A DataNode 3.5.0 with dfs.datanode.max.transfer.threads=40 lets none wait: it answers the excess with status 403.
 
-  --files N  uploads, and also readers (default: 500)
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
+import contextlib
 import http.client
-import statistics
 import threading
-import time
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
@@ -26,9 +25,8 @@ def begin(method, url, headers=()):
     return connection
 
 
-@pytest.mark.parametrize("limit", [2048, 40])
-def test_web_load(check, option, work, cluster, limit):
-    count = option("files", 500)
+@pytest.mark.parametrize("limit, count, may_shed", [(2048, 500, False), (40, 60, False), (40, 500, True)])
+def test_web_load(check, work, cluster, limit, count, may_shed):
     cluster.start("dfs.webhdfs.enabled=true", data_servers=1, data_settings=[f"storage.webhdfs.max-requests={limit}"])
     master = f"http://127.0.0.1:{cluster.files.setting('namespace.http.port')}/webhdfs/v1"
     # More than the buffers between a data server and its reader can hold.
@@ -58,21 +56,22 @@ def test_web_load(check, option, work, cluster, limit):
     def opened():
         return cluster.fs("-ls", "/uploads").out.count("/uploads/") + len(reading)
 
+    def attempt(request, number):
+        """Returns None if the request was shed."""
+        with contextlib.suppress(ConnectionError if may_shed else ()):
+            return request(number)
+
     with ThreadPoolExecutor(2 * count) as pool:
         try:
-            uploads, readers = pool.map(upload, range(count)), pool.map(read, range(count))
+            results = [pool.map(attempt, [request] * count, range(count)) for request in (upload, read)]
             wait_for("the requests to be served", lambda: opened() >= min(2 * count, limit - limit // 8), pause=1)
-            times = []
-            for _ in range(100):
-                began = time.monotonic()
-                assert begin("GET", f"{master}/?op=LISTSTATUS&user.name=alice").getresponse().status == 200
-                times.append(time.monotonic() - began)
-            check.that(f"with {opened()} requests open, another user lists in {statistics.median(times) * 1000:.1f} ms "
-                       f"(at most {max(times) * 1000:.1f} ms)", True)
-            if limit >= 2 * count:
-                check.that("and reads a file", begin("GET", locate("GET", "/large?op=OPEN", "alice")).getresponse().read() == large)
+            check.that("another user lists a directory", begin("GET", f"{master}/?op=LISTSTATUS&user.name=alice").getresponse().status == 200)
+            check.that("and reads a file", begin("GET", locate("GET", "/large?op=OPEN", "alice")).getresponse().read() == large)
         finally:
             go_on.set()
-        check.that(f"{count} uploads succeed", all(uploads))
-        check.that(f"{count} readers get the file", all(readers))
-    check.prints("the uploads are complete", f" {count * 200_000} /uploads", cluster.fs("-count", "/uploads"))
+        uploads, readers = map(list, results)
+    check.that(f"{uploads.count(True)} uploads and {readers.count(True)} reads succeed, and no response is wrong", False not in uploads + readers)
+    check.prints("only those uploads are there, and complete", f" {uploads.count(True) * 200_000} /uploads", cluster.fs("-count", "/uploads"))
+    if None in uploads + readers:
+        check.prints("the log explains the closed connections", f"overloaded, closing a connection of user {SUPERUSER}",
+                     (cluster.directory / "log/data-1.log").read_text())
