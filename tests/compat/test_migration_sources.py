@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from engines import write_site
-from harness import CACHE, free_port, java, run
+from harness import CACHE, free_port, run
 from migration import NAMENODE, PRINCIPAL, new_hdfs, new_migration  # noqa: F401
 from object_stores import installed
 from stock_session import BLOCK
@@ -43,20 +43,26 @@ def test_release(check, superuser, cluster, new_hdfs, new_migration, version, ha
     migrate.compare(check)
 
 
-def test_https(check, work, kdc, cluster, new_hdfs, new_migration):
+@pytest.mark.parametrize("ha", [False, True])
+def test_https(check, work, kdc, cluster, new_hdfs, new_migration, ha):
     """The truststore's password is in a credential store of the source."""
     keys, password = work / "keys.p12", "changeit"
     run("keytool", "-genkeypair", "-keyalg", "RSA", "-dname", "CN=localhost", "-keystore", keys, "-storepass", password).must()
-    hdfs = new_hdfs(kdc=kdc, settings={"dfs.http.policy": "HTTPS_ONLY", "dfs.namenode.https-address": f"localhost:{free_port()}",
-                                       "dfs.datanode.https.address": "localhost:0"})
+    addresses = {f"dfs.namenode.https-address{node}": f"localhost:{free_port()}" for node in ([".old.a", ".old.b"] if ha else [""])}
+    hdfs = new_hdfs(kdc=kdc, ha=ha, settings={"dfs.http.policy": "HTTPS_ONLY", "dfs.datanode.https.address": "localhost:0",
+                                              "dfs.journalnode.https-address": "localhost:0", **addresses})
+    write_site(hdfs.conf / "ssl-client.xml", {"ssl.client.truststore.location": keys, "ssl.client.truststore.password": password})
     write_site(hdfs.conf / "ssl-server.xml", {"ssl.server.keystore.location": keys, "ssl.server.keystore.password": password})
     hdfs.start()
     kdc.secure(cluster, data_servers=1)
-    provider = f"jceks://hdfs@{hdfs.nodes['a']}/passwords.jceks"
-    run(*java("org.apache.hadoop.security.alias.CredentialShell", "create", "ssl.client.truststore.password", "-value", password,
-              "-provider", provider, conf=hdfs.conf)).must()
+    provider = f"jceks://hdfs@{hdfs.uri.removeprefix('hdfs://')}/passwords.jceks"
+    run(*hdfs.java, "org.apache.hadoop.security.alias.CredentialShell", "create", "ssl.client.truststore.password", "-value", password,
+        "-provider", provider).must()
     write_site(hdfs.conf / "ssl-client.xml", {"ssl.client.truststore.location": keys, "hadoop.security.credential.provider.path": provider})
     migrate = new_migration(hdfs, cluster, ["--keytab", kdc.directory / "nn.keytab", "--principal", PRINCIPAL])
+    # The site's file systems are subclasses that only its own machines have.
+    write_site(hdfs.conf / "core-site.xml", hdfs.settings | {"fs.hdfs.impl": "com.example.Hdfs", "fs.file.impl": "com.example.Local",
+                                                             "fs.hdfs.impl.disable.cache": "true"})
     migrate("check", hdfs.uri).must()
     migrate.load_image()
     migrate.client.write(f"{hdfs.uri}/file", BLOCK + 100)

@@ -17,6 +17,8 @@ import java.util.Locale;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.fs.LocalFileSystem;
+import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.apache.hadoop.hdfs.HdfsConfiguration;
 import org.apache.hadoop.security.SecurityUtil;
 import org.apache.hadoop.security.ShellBasedUnixGroupsMapping;
@@ -55,6 +57,7 @@ public final class Main {
           .skip(1)
           .map(pair -> pair.split("=", 2))
           .forEach(pair -> conf.set(pair[0], pair[1]));
+      useStockFileSystems(conf);
       logIn(conf);
       code = run(arguments[0], conf) ? 0 : 2;
     } catch (Throwable e) {
@@ -79,6 +82,13 @@ public final class Main {
       }
     }
     return true;
+  }
+
+  /** A site may name subclasses that only its own machines have. Source relies on the cache. */
+  private static void useStockFileSystems(Configuration conf) {
+    conf.set("fs.file.impl", LocalFileSystem.class.getName());
+    conf.set("fs.hdfs.impl", DistributedFileSystem.class.getName());
+    conf.setBoolean("fs.hdfs.impl.disable.cache", false);
   }
 
   private static void logIn(Configuration conf) throws IOException {
