@@ -97,6 +97,12 @@ def programs(option):
 
 
 @pytest.fixture
+def old(option):
+    assert option("old"), "--old must name the programs of the other release or build"
+    return Path(option("old")).resolve()
+
+
+@pytest.fixture
 def check():
     return Checks()
 

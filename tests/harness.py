@@ -30,6 +30,7 @@ PORTS = {"fixture": range(FIRST_PORT + 1000, FIRST_PORT + 1900, 100), "pool": ra
          "hdfs": range(FIRST_PORT + 2200, FIRST_PORT + 3000)}
 # -Xrs: a signal ends a client without the shutdown hooks, which try for minutes to close files on dead servers.
 JVM = ["java", "-Xrs", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+DFSADMIN = "org.apache.hadoop.hdfs.tools.DFSAdmin"
 
 
 class Result(subprocess.CompletedProcess):

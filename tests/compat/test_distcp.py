@@ -9,7 +9,7 @@ after a few changes only those. MapReduce runs inside distcp's process.
 import difflib
 import re
 
-from harness import HADOOP, JVM, Client, jars, run
+from harness import HADOOP, Client, jars, java, run
 
 # Around the lengths of a chunk, a packet and a block.
 SMALL = [0, 1, 511, 512, 513, 4096, 65535, 65536, 65537, 200000]
@@ -18,7 +18,7 @@ DIRECTORIES = ["a", "a/b", "a/c/d", "a/with blanks", "e/f", "e/f/g/h"]
 
 
 def test_distcp(check, work, superuser, reference, cluster):
-    class_path = f"{work}/conf:{jars(HADOOP / 'distcp.xml', 'distcp')}/*"
+    jvm = java(conf=work / "conf", more_jars=jars(HADOOP / "distcp.xml", "distcp"))
     there, here = f"hdfs://{reference('dfs.blocksize=1048576', data_node=True)}", "jfs://test"
     Client(work / "conf", cluster.start(data_servers=1).masters)
     # The job's counters tell how many files were copied.
@@ -26,10 +26,10 @@ def test_distcp(check, work, superuser, reference, cluster):
         (HADOOP / "src/log4j.properties").read_text() + "log4j.logger.org.apache.hadoop.mapreduce.Job=INFO\n")
 
     def fs(*arguments):
-        return run(*JVM, "-cp", class_path, "org.apache.hadoop.fs.FsShell", *arguments)
+        return run(*jvm, "org.apache.hadoop.fs.FsShell", *arguments)
 
     def copies(name, count, *arguments):
-        result = run(*JVM, "-cp", class_path, "org.apache.hadoop.tools.DistCp", f"-Dhadoop.tmp.dir={work}/tmp",
+        result = run(*jvm, "org.apache.hadoop.tools.DistCp", f"-Dhadoop.tmp.dir={work}/tmp",
                      f"-Dmapreduce.jobtracker.staging.root.dir={work}/staging", *arguments)
         # A counter that is zero is not printed.
         copied = int([0, *re.findall(r"Files Copied=(\d+)", result.text)][-1])

@@ -9,7 +9,7 @@ hdfs-cli write and read blocks at each protection level. Needs tools/setup.sh --
 import shutil
 import signal
 
-from harness import SUPERUSER, random_file, run, wait_for
+from harness import DFSADMIN, SUPERUSER, random_file, run, wait_for
 
 PRIVACY = "-Dhadoop.rpc.protection=privacy"
 
@@ -48,13 +48,13 @@ def test_kerberos(check, work, kdc, reference, cluster):
         return client.fs(*kdc.FEW_RETRIES, "-fs", "hdfs://test", *arguments, env=env)
 
     def admin(command):
-        return client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", *kdc.FEW_RETRIES, command)
+        return client.run(DFSADMIN, *kdc.FEW_RETRIES, command)
 
     def hdfs_cli(*arguments, env=None):
         return run("hdfs", *arguments, env={"HADOOP_CONF_DIR": work / "go", **(env or {})})
 
     check.prints("a service that is named like a data server's user", "Superuser privilege is required",
-                 client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-Ddfs.datanode.kerberos.principal=dn/localhost@JFS.TEST",
+                 client.run(DFSADMIN, "-Ddfs.datanode.kerberos.principal=dn/localhost@JFS.TEST",
                             "-Dhadoop.security.auth_to_local=RULE:[2:$1] DEFAULT",
                             "-evictWriters", f"localhost:{cluster.data_port(1, 'ipc')}", env=kdc.ticket(SUPERUSER)))
 

@@ -10,7 +10,7 @@ logs allowed=false for a delete that returns false, although it denied nothing, 
 
 import re
 
-from harness import HADOOP, SUPERUSER, java, run
+from harness import DFSADMIN, HADOOP, SUPERUSER, java, run
 
 # The backup is that of -dumpMetadata.
 READS = "getfileinfo|listStatus|open|contentSummary|quotaUsage|getAclStatus|getXAttrs|listXAttrs|checkAccess|beginBackup"
@@ -38,7 +38,7 @@ def test_records(check, work, monkeypatch, reference, cluster):
     (work / "tree.ours").write_text(cluster.jfs("-dumpMetadata", "-format", "delimited").must())
     (work / "audit.reference").write_text(run("grep", "-a", "audit: ", work / "reference-1.log").must())
     for step in ["-safemode", "enter"], ["-saveNamespace"]:
-        run(*java("org.apache.hadoop.hdfs.tools.DFSAdmin", "-fs", f"hdfs://{address}", *step)).must()
+        run(*java(DFSADMIN, "-fs", f"hdfs://{address}", *step)).must()
     run(*java("org.apache.hadoop.hdfs.tools.offlineImageViewer.OfflineImageViewerPB", "-p", "Delimited", "-o", work / "tree.reference",
               "-i", max(path for path in work.glob("reference-1/name/current/fsimage_*") if path.suffix != ".md5"))).must()
     cluster("stop")  # Flushes the audit logs.

@@ -9,7 +9,7 @@ import shutil
 
 import processes
 import pytest
-from harness import Client, random_file, run, wait_for
+from harness import DFSADMIN, Client, random_file, run, wait_for
 
 EVIDENCE = {"master": None, "data server": "or its store", "store": "or its store", "mirror": "the mirror"}
 
@@ -74,7 +74,7 @@ def test_rollback(check, work, cluster, witness):
     run(cluster.bin / "namespaced", "--conf", cluster.files.configuration(3), "--rescue").must()
     cluster("start")
     client = Client(work / "client", cluster.masters)
-    leave = lambda master: client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-fs", f"hdfs://{master}", "-safemode", "leave").ok
+    leave = lambda master: client.run(DFSADMIN, "-fs", f"hdfs://{master}", "-safemode", "leave").ok
     assert any(map(leave, reversed(cluster.masters.split(","))))
     check.succeeds("the rescued cluster accepts writes", cluster.fs("-put", file, "/new"))
     check.that("it has what its disk had", cluster.fs("-ls", "/lost99").ok == (witness == "master"))

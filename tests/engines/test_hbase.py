@@ -16,7 +16,7 @@ from subprocess import PIPE
 
 import pytest
 from engines import HERE, write_site
-from harness import SUPERUSER, free_port, spawn
+from harness import DFSADMIN, SUPERUSER, free_port, spawn
 
 NETTY = "-Dorg.apache.hbase.thirdparty.io.netty.tryReflectionSetAccessible=true"
 
@@ -162,7 +162,7 @@ def test_rolling_restart(check, site, cluster, programs, ask):
     snapshots = {}
 
     def dfsadmin(*arguments):
-        return site.client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", *arguments)
+        return site.client.run(DFSADMIN, *arguments)
 
     def take_snapshot(name):
         """It has the open WAL."""

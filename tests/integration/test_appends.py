@@ -10,7 +10,7 @@ from pathlib import Path
 from subprocess import PIPE
 
 import pytest
-from harness import Client, random_file, spawn, wait_for
+from harness import DFSADMIN, Client, random_file, spawn, wait_for
 
 
 def flip_first_byte(path):
@@ -53,7 +53,7 @@ def log(check, option, programs, work, new_cluster):
             cluster("start")
             log.append(1)
         check.reads("before the upgrade is finalized", cluster.fs("-cat", "/log"), log.copy)
-        Client(work / "client", cluster.masters).run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-finalizeUpgrade").must()
+        Client(work / "client", cluster.masters).run(DFSADMIN, "-finalizeUpgrade").must()
     return log
 
 

@@ -12,7 +12,7 @@ import threading
 from subprocess import PIPE
 
 import pytest
-from harness import SUPERUSER, java, random_file, run, spawn, wait_for
+from harness import DFSADMIN, SUPERUSER, java, random_file, run, spawn, wait_for
 
 
 @contextlib.contextmanager
@@ -61,7 +61,7 @@ def drain(cluster, number, *flags):
 
 
 def dfsadmin(cluster, *words, **options):
-    return run(*java("org.apache.hadoop.hdfs.tools.DFSAdmin", "-fs", f"hdfs://{cluster.masters}", *words), **options)
+    return run(*java(DFSADMIN, "-fs", f"hdfs://{cluster.masters}", *words), **options)
 
 
 def test_three_servers_are_restarted_and_replaced_under_writers(check, work, cluster):

@@ -6,7 +6,7 @@
 import http.client
 
 import pytest
-from harness import SUPERUSER, Client, run, wait_for
+from harness import DFSADMIN, SUPERUSER, Client, run, wait_for
 
 
 def reload(cluster):
@@ -48,7 +48,7 @@ def test_disabled_acls_leave_service_acls_alone(check, work, cluster):
     client = Client(work / "conf", ",".join(3 * [cluster.masters]))
     check.prints("an ACL", "Support for ACLs has been disabled", cluster.fs("-setfacl", "-m", "user:bob:r--", "/"))
     check.succeeds("-refreshServiceAcl",
-                   client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-fs", f"hdfs://{cluster.masters}", "-refreshServiceAcl"))
+                   client.run(DFSADMIN, "-fs", f"hdfs://{cluster.masters}", "-refreshServiceAcl"))
 
 
 def test_webhdfs_refuses_an_upload_before_its_end(check, cluster):

@@ -13,9 +13,8 @@ from process.masters import Group, numbered
 
 
 @pytest.mark.parametrize("direction", [1, -1])
-def test_what_one_build_wrote(check, option, programs, work, port, monkeypatch, direction):
-    assert option("old"), "--old must name the other build"
-    first, second = [programs, Path(option("old")).resolve()][::direction]
+def test_what_one_build_wrote(check, old, programs, work, port, monkeypatch, direction):
+    first, second = [programs, old][::direction]
     monkeypatch.setenv("JFS_CLUSTER_DIR", str(work / "local"))
     monkeypatch.setenv("NAMERAFT_CONF", str(work / "local/conf/master-2.cfg"))
     monkeypatch.setenv("NAMERAFT_NAMESPACE_MIRROR_SEAL_AFTER_MS", "1s")
@@ -53,8 +52,8 @@ def test_what_one_build_wrote(check, option, programs, work, port, monkeypatch, 
 
 
 @pytest.mark.parametrize("direction", [1, -1])
-def test_a_snapshot_of_the_other_build(request, option, programs, work, direction):
-    sender, receiver = [programs, Path(option("old")).resolve()][::direction]
+def test_a_snapshot_of_the_other_build(request, old, programs, work, direction):
+    sender, receiver = [programs, old][::direction]
     group = Group(work / "group", sender, 3, "raft", [])
     request.addfinalizer(group.kill)
     group.daemons[0].command[0] = receiver / "namespaced"

@@ -4,20 +4,14 @@
   --old DIR  the programs of the last release
 """
 
+import json
 import shutil
 from pathlib import Path
 
 import pytest
-from harness import Client, random_file, run, wait_for
+from harness import DFSADMIN, Client, random_file, run, wait_for
 
-DFSADMIN = "org.apache.hadoop.hdfs.tools.DFSAdmin"
 MASTERS, DATA_SERVERS = ["master-1", "master-2", "master-3"], ["data-1", "data-2"]
-
-
-@pytest.fixture
-def old(option):
-    assert option("old"), "--old must name the programs of the last release"
-    return Path(option("old")).resolve()
 
 
 def test_empty_master(check, old, programs, work, new_cluster):
@@ -58,14 +52,18 @@ def test_older_release(check, old, programs, work, new_cluster, backend):
     def dfsadmin(*arguments):
         return client.run(DFSADMIN, *arguments)
 
-    def logs():
-        return "".join((cluster.directory / f"log/{master}.log").read_text() for master in MASTERS)
+    def all_report(text, upgrading):
+        for master in MASTERS:
+            wait_for(f"{master} to log that {text}", lambda: text in (cluster.directory / f"log/{master}.log").read_text())
+        status = cluster.jfs("-metaStatus", "-detail")
+        check.that(f"{text}: the status of each master", status.out.count("upgrading=1") == len(MASTERS) * upgrading, status)
+        check.that(f"{text}: the JSON report", json.loads(cluster.jfs("-report", "--json").must())["upgrading"] == upgrading)
 
     use("before the upgrade")
     switch(MASTERS + DATA_SERVERS, programs)
     check.prints("the upgrade is open", "not finalized", dfsadmin("-upgrade", "query"))
     check.prints("the status", "Upgrade: not finalized", cluster.jfs("-report"))
-    check.prints("the logs", "the upgrade is not finalized", logs())
+    all_report("the upgrade is not finalized", upgrading=True)
     switch(DATA_SERVERS + MASTERS, old)
 
     if backend == "raft":
@@ -80,7 +78,7 @@ def test_older_release(check, old, programs, work, new_cluster, backend):
     use("after the finalization")
     query = dfsadmin("-upgrade", "query")
     check.that("every master knows it", query.out.count("Upgrade finalized") == len(MASTERS), query)
-    check.prints("the logs", "the upgrade is finalized", logs())
+    all_report("the upgrade is finalized", upgrading=False)
     check.that("the status names no upgrade", "Upgrade:" not in cluster.jfs("-report").must())
 
     cluster.terminate("data-1")
