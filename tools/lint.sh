@@ -58,7 +58,7 @@ for file in "${files[@]}"; do
   esac
 done
 files=("${cpp[@]}")
-for program in clang-format-14 clang-14 clang-tidy-14 shellcheck flake8 checkstyle; do
+for program in clang-format-14 clang-14 clang-tidy-22 shellcheck flake8 checkstyle; do
   if [[ $program != clang-format-14 ]] && ! $tidy; then continue; fi
   command -v "$program" > /dev/null || { echo "lint: there is no $program: run tools/setup.sh --checks" >&2; exit 2; }
 done
@@ -93,7 +93,7 @@ print_key() {
   headers=$(clang-14 "${flags[@]}" -M "$1") || return 1
   headers=${headers#*:}
   {
-    clang-tidy-14 --version
+    clang-tidy-22 --version
     printf '%s\n' "$2" "${flags[@]}"
     # shellcheck disable=SC2086 # one name a word
     cat .clang-tidy ${headers//\\/ }
@@ -106,10 +106,10 @@ check_source() {
   local source=$1 checks=${2:-} report key
   key=$(print_key "$source" "$checks" 2> /dev/null) || key=
   if [[ -n $key && -e $clean/$key ]]; then return 0; fi
-  if ! report=$(clang-tidy-14 --quiet --config-file=.clang-tidy --checks="$checks" --header-filter="(^|/)($folders)/" \
+  if ! report=$(clang-tidy-22 --quiet --config-file=.clang-tidy --checks="$checks" --header-filter="(^|/)($folders)/" \
     "$source" -- "${flags[@]}" 2> /dev/null); then
     # Without a report clang-tidy itself failed, for example because a header is missing.
-    printf '%s\n' "${report:-$(clang-tidy-14 --quiet --config-file=.clang-tidy "$source" -- "${flags[@]}" 2>&1 || true)}"
+    printf '%s\n' "${report:-$(clang-tidy-22 --quiet --config-file=.clang-tidy "$source" -- "${flags[@]}" 2>&1 || true)}"
     return 1
   fi
   # Warnings that are not errors are only in the report.

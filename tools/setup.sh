@@ -20,7 +20,7 @@ BUILD_PACKAGES=(
 TEST_PACKAGES=(krb5-kdc krb5-admin-server krb5-user openssl python3-pytest)
 # And with --all: the second compiler, the fuzzer, the linters and a browser.
 CHECK_PACKAGES=(
-  "${TEST_PACKAGES[@]}" clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium iproute2
+  "${TEST_PACKAGES[@]}" clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-22 shellcheck chromium iproute2
   libnss-wrapper checkstyle flake8
 )
 # What bench/commit_path compares itself with: etcd and the load generator that drives it. And what draws charts.

@@ -121,7 +121,7 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
     return ForeignCluster(request.cluster, cluster_);
   }
   return std::visit(
-      [this]<typename Call>(Call call) {
+      [this]<typename Call>(Call call) {  // NOLINT(performance-unnecessary-value-param)
         if constexpr (requires { call.limit; }) {
           call.limit = std::clamp<uint32_t>(call.limit, 1, kMaxListedRows);
         }

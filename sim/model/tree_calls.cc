@@ -35,7 +35,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Create& call) {
   CheckCreatable(call.path);
   const Walk walk = Resolve(call.path, Purpose::kCreate);
   CheckAncestor(walk, caller_, kWrite);
-  const Tree old = walk.last();
+  const Tree& old = walk.last();
   if (old != nullptr && old->directory) {
     throw FileAlreadyExists(absl::StrCat(walk.path(), " already exists as a directory"));
   }

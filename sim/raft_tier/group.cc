@@ -347,6 +347,7 @@ bool Group::TakeFlight(Peer& peer, const Action& action) {
     return Names(action, one) && newer++ == action.number;
   });
   if (found == flights_.rend()) return false;
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the original may be erased.
   const Flight flight = *found;
   if (action.verb == Verb::kDuplicate) {
     Show(peer, Timeline::Kind::kFault, [] { return "the network duplicates the next message"; });
