@@ -94,6 +94,23 @@ run_step() {
   printf '%-12s %6d passed %6d failed %6d s  %s\n' "$name" "$passed" "$failed" $((SECONDS - seconds)) "$(cat "$work/skipped")" >> "$summary"
 }
 
+# run_lanes "NAME..."...: runs the steps of each argument in order, beside those of the other arguments. The output of a
+# lane follows that of the one before it.
+run_lanes() {
+  local name others log=$work/lanes-$#.log
+  if (($# == 0)); then return; fi
+  : > "$log"
+  # A pipeline, because Ctrl-C would not reach a background job.
+  {
+    echo "$BASHPID"
+    run_lanes "${@:2}" > "$log" 2>&1
+  } | {
+    read -r others
+    for name in $1; do run_step "$name"; done < /dev/null
+    tail -n +1 -f --pid="$others" "$log"
+  }
+}
+
 # summarize COUNT: prints the totals, and returns whether so many steps have ended and passed.
 summarize() {
   printf '\n=== summary\n'

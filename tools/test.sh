@@ -11,8 +11,6 @@ STEPS=(unit simulator quickstart)
 # The scenarios include the quickstart.
 ALL_STEPS=(unit simulator browser scenarios determinism upgrade release lint)
 EXTRA_STEPS=("${ALL_STEPS[@]:2}" long)
-# These mostly wait for real processes, so they run beside the steps that compute.
-WAITING_STEPS=(quickstart scenarios)
 bin=$work/bin
 
 step_unit() {
@@ -109,7 +107,7 @@ step_long() {
 }
 
 # clang-format over all files, clang-tidy over all but tests.
-step_lint() { nice tools/lint.sh; }
+step_lint() { nice -n 19 tools/lint.sh; }
 
 declare -A ABOUT=(
   [unit]="all unit tests, including those with real processes"
@@ -142,7 +140,7 @@ BAZEL names another command than 'bazel'.
 TEXT
 }
 
-all=false arguments=() packages=(--tests --shell) computing=() waiting=()
+all=false arguments=() packages=(--tests --shell) first=() computing=() linting=() waiting=()
 for argument in "$@"; do
   case $argument in
     --all) all=true SKIP_FAILS=1 ;;
@@ -154,7 +152,13 @@ choose_steps "${arguments[@]}"
 if $all && [[ ${arguments[0]:---} == -- ]]; then chosen=("${ALL_STEPS[@]}"); fi
 for name in "${chosen[@]}"; do
   if [[ " ${STEPS[*]} " != *" $name "* ]]; then packages=(--checks --shell --clients); fi
-  if [[ " ${WAITING_STEPS[*]} " == *" $name "* ]]; then waiting+=("$name"); elif [[ ! $name =~ unit|browser ]]; then computing+=("$name"); fi
+  case $name in
+    unit | browser) first+=("$name") ;;
+    # These mostly wait for real processes, so they run beside the steps that compute.
+    quickstart | scenarios) waiting+=("$name") ;;
+    lint) linting+=("$name") ;;
+    *) computing+=("$name") ;;
+  esac
 done
 if [[ -n ${JFS_CONDA_PREFIX:-} && ${packages[0]} == --checks ]]; then
   echo "test: only the steps ${STEPS[*]} run in the conda environment; the others need Debian 12's packages" >&2
@@ -168,21 +172,12 @@ if ! tools/setup.sh "${packages[@]}"; then
 fi
 
 # These start clusters, too, and Bazel cannot give them a network of their own on every machine.
-for name in unit browser; do
-  if [[ " ${chosen[*]} " == *" $name "* ]]; then run_step "$name"; fi
-done
+for name in "${first[@]}"; do run_step "$name"; done
 if [[ " ${waiting[*]} " == *" scenarios "* ]]; then
   install_programs tests/s3/service_test
 elif ((${#waiting[@]} > 0)); then
   install_programs
 fi
-# A pipeline, because Ctrl-C would not reach a background job. The output of the waiting steps comes last.
-{
-  echo "$BASHPID"
-  for name in "${waiting[@]}"; do run_step "$name"; done < /dev/null > "$work/waiting.log" 2>&1
-} | {
-  read -r waiter
-  for name in "${computing[@]}"; do run_step "$name"; done < /dev/null
-  tail -n +1 -F --pid="$waiter" "$work/waiting.log" 2> /dev/null
-}
+# Lint takes the cores that the others leave idle, as when a build waits for its last unit.
+run_lanes "${computing[*]}" "${linting[*]}" "${waiting[*]}"
 summarize "${#chosen[@]}"

@@ -105,6 +105,15 @@ class StepsTest(unittest.TestCase):
         functions = "step_a() { exit 3; }\nstep_b() { true; }"
         self.assertEqual(self.run_steps(functions, "a", "b"), (1, "1 passed, 1 failed"))
 
+    def test_lanes_run_at_once_and_print_in_order(self):
+        script = """source tools/steps.sh
+            fifo=$work/fifo; mkfifo "$fifo"
+            step_a() { cat "$fifo"; }; step_b() { echo said b; }; step_c() { echo said c; echo said a > "$fifo"; false; }
+            run_lanes 'a b' '' c; summarize 3"""
+        lines = subprocess.run(["bash", "-uc", script], capture_output=True, text=True, timeout=120).stdout.splitlines()
+        self.assertEqual([line for line in lines if line.startswith("said")], ["said a", "said b", "said c"])
+        self.assertEqual(lines[-1], "2 passed, 1 failed")
+
     def test_a_program_that_counts_for_itself(self):
         functions = "step_a() { counted echo '12 passed, 0 failed'; }"
         self.assertEqual(self.run_steps(functions, "a"), (0, "12 passed, 0 failed"))
