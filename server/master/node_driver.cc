@@ -388,8 +388,7 @@ protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
     local.role = status.serving ? Role::kLeader : Role::kFollower;
   }
   local.observes = status.observes;
-  local.finalized =
-      status.phase == node::Phase::kRunning && UpgradeStateOf(*this) == UpgradeState::kFinalized;
+  local.finalized = UpgradeStateOf(*this) == UpgradeState::kFinalized;
   local.leader_is_older = older_leader_ != NodeId{} && older_leader_ == node_->leader();
   if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(state(), ns)) {
     local.used = sums->bytes;
