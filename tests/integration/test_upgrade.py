@@ -5,6 +5,7 @@
 """
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -85,7 +86,8 @@ def test_older_release(check, old, programs, work, new_cluster, backend):
     log = cluster.directory / "log/data-1.log"
     log.unlink()
     cluster.files.daemon("data-1", [str(old / "storaged"), "--conf", str(cluster.configurations("data-1")[0])]).start()
-    wait_for("the refusal of an old data server", lambda: "older than the cluster version" in log.read_text())
+    wait_for("every master to refuse an old data server",
+             lambda: len(set(re.findall(r"master (\S+): .*older than the cluster version", log.read_text()))) == len(MASTERS))
     use("beside an old data server")
     switch(["data-1"], programs)
 

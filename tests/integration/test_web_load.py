@@ -15,6 +15,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from harness import SUPERUSER, random_file, wait_for
 
+MIN_QUEUE = 96  # Beyond the limit, so many more requests may wait on any machine.
+
 
 def begin(method, url, headers=()):
     connection = http.client.HTTPConnection(urllib.parse.urlsplit(url).netloc, timeout=600)
@@ -37,6 +39,7 @@ def test_web_load(check, work, cluster, limit, count, may_shed):
         return begin(method, f"{master}{target}&user.name={user}").getresponse().headers["Location"]
 
     wait_for("a redirect to the data server", lambda: not locate("GET", "/large?op=OPEN").startswith(master))
+    served = limit - limit // 8  # at once, for one user
     go_on, reading = threading.Event(), []
 
     def upload(number):
@@ -64,13 +67,14 @@ def test_web_load(check, work, cluster, limit, count, may_shed):
     with ThreadPoolExecutor(2 * count) as pool:
         try:
             results = [pool.map(attempt, [request] * count, range(count)) for request in (upload, read)]
-            wait_for("the requests to be served", lambda: opened() >= min(2 * count, limit - limit // 8), pause=1)
+            wait_for("the requests to be served", lambda: opened() >= min(2 * count, served), pause=1)
             check.that("another user lists a directory", begin("GET", f"{master}/?op=LISTSTATUS&user.name=alice").getresponse().status == 200)
             check.that("and reads a file", begin("GET", locate("GET", "/large?op=OPEN", "alice")).getresponse().read() == large)
         finally:
             go_on.set()
         uploads, readers = map(list, results)
     check.that(f"{uploads.count(True)} uploads and {readers.count(True)} reads succeed, and no response is wrong", False not in uploads + readers)
+    check.that("none of those that fit into the queue is shed", (uploads + readers).count(True) >= min(2 * count, served + limit + MIN_QUEUE))
     check.prints("only those uploads are there, and complete", f" {uploads.count(True) * 200_000} /uploads", cluster.fs("-count", "/uploads"))
     if None in uploads + readers:
         check.prints("the log explains the closed connections", f"overloaded, closing a connection of user {SUPERUSER}",
