@@ -20,6 +20,7 @@ namespace jfs::data_server {
 namespace {
 
 constexpr size_t kThreads = 4;
+constexpr Duration kEvictionTimeout = 10 * kSecond;
 
 using ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto;
 using ::hadoop::hdfs::GetReplicaVisibleLengthResponseProto;
@@ -128,7 +129,20 @@ void IpcPort::OnCall(const rpc::IncomingCall& call) {
                                     : ", from the host of this data server or of a master.")));
   }
   spdlog::info(Concat(in.method, " from ", call.address));
+  if (in.method == "evictWriters") return EvictWriters(call.handle);
   server_.Reply(call.handle, std::nullopt, Administer(in.method));
+}
+
+void IpcPort::EvictWriters(rpc::IpcHandle handle) {
+  threads_.Run([this, handle]() -> net::LookupThreads::Then {
+    const bool done = services_.context().drainer->EvictWriters(kEvictionTimeout);
+    return [this, handle, done] {
+      if (done) return server_.Reply(handle, std::nullopt, std::string());
+      server_.ReplyError(handle, std::nullopt,
+                         rpc::IoError("The eviction is not complete yet. Check that this data "
+                                      "server reaches the masters, and try again."));
+    };
+  });
 }
 
 bool IpcPort::IsAdministrator(const rpc::IncomingCall& call) const {
@@ -144,7 +158,6 @@ bool IpcPort::IsAdministrator(const rpc::IncomingCall& call) const {
 std::string IpcPort::Administer(const std::string& method) {
   if (method == "getVolumeReport") return ReportDisks(services_.context());
   if (method.find("Reconfigur") != std::string::npos) return *daemon_->reconfigure(method);
-  if (method == "evictWriters") services_.context().drainer->EvictWriters();
   // A second Drain would cut the first one short.
   if (method == "shutdownDatanode" && !services_.context().drainer->leaving() &&
       !std::exchange(shutting_down_, true))

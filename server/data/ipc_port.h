@@ -39,6 +39,7 @@ class IpcPort : public rpc::CallHandler {
 
  private:
   void TellVisibleLength(const rpc::IncomingCall& call);
+  void EvictWriters(rpc::IpcHandle handle);
   bool IsAdministrator(const rpc::IncomingCall& call) const;
   // Returns the serialized response.
   std::string Administer(const std::string& method);
@@ -51,7 +52,7 @@ class IpcPort : public rpc::CallHandler {
   bool shutting_down_ = false;
   const Micros started_;
   rpc::IpcServer server_;
-  // A block that was found after a restart is read before its length is known.
+  // For calls that wait for a disk or the masters.
   net::LookupThreads threads_;
 };
 

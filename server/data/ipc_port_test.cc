@@ -1,5 +1,7 @@
 #include "server/data/ipc_port.h"
 
+#include <chrono>
+#include <future>
 #include <string>
 
 #include "gmock/gmock.h"
@@ -8,6 +10,8 @@
 #include "core/base/concat.h"
 #include "net/hdfs/proto/client_datanode.pb.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/transfer/protocol.h"
+#include "os/system_names.h"
 #include "server/data/testing/block_client.h"
 #include "server/data/testing/server_test.h"
 
@@ -22,7 +26,7 @@ class IpcPortTest : public ServerTest {
  protected:
   rpc::IpcClient::Result Call(const std::string& method,
                               const google::protobuf::MessageLite& request) {
-    return client_.Call("org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol", method, request);
+    return client_.Call(transfer::kClientDatanodeProtocol, method, request);
   }
   // Returns the length, or the class of the error. `known` is what the masters say.
   std::string Length(const ClientBlock& block, uint64_t known) {
@@ -61,6 +65,29 @@ TEST_F(IpcPortTest, VisibleLengthIsWhatWasAcknowledged) {
 // The file was opened for an append, and its writer has not come yet.
 TEST_F(IpcPortTest, ABlockThatIsOnlyStoredHasTheLengthThatTheMastersKnow) {
   EXPECT_EQ(Length(NewBlock(), 1300), "1300");
+}
+
+// As with a DataNode, the next packet after `dfsadmin -evictWriters` already fails.
+TEST_F(IpcPortTest, EvictWritersAnswersAfterTheEviction) {
+  FakeMasters& masters = server().masters();
+  const ClientBlock block = NewBlock();
+  BlockWriting writing(port(), WriteRequest(block, WriteStage::kCreate));
+  ASSERT_EQ(writing.Begin(), absl::OkStatus());
+  ASSERT_EQ(writing.Write("before"), absl::OkStatus());
+  masters.UpdatePipeline(block.id, block.generation_stamp, server().id() + ",another");
+
+  masters.Hold("findBlock");
+  auto answer = std::async(std::launch::async, [] {
+    rpc::IpcClient admin(
+        {.addresses = {{"127.0.0.1", server().ipc_port()}}, .user = os::ProcessUser()});
+    return admin.Call(transfer::kClientDatanodeProtocol, "evictWriters",
+                      ::hadoop::hdfs::GetDatanodeInfoRequestProto());
+  });
+  EXPECT_EQ(answer.wait_for(std::chrono::milliseconds(100)), std::future_status::timeout);
+  EXPECT_EQ(Length(block, 0), "6");
+  masters.Allow("findBlock");
+  EXPECT_TRUE(answer.get().ok());
+  EXPECT_NE(writing.Write("after"), absl::OkStatus());
 }
 
 TEST_F(IpcPortTest, OtherCalls) {

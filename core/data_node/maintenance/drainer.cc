@@ -33,7 +33,7 @@ absl::Status Obstacle(bool passes, const char* text) {
 Drainer::Goal Drainer::goal() const {
   if (leaving_) return Goal::kLeave;
   if (ordered_ || excluded_) return Goal::kDrain;
-  return evicts_ ? Goal::kEvict : Goal::kServe;
+  return evictions_done_ < evictions_requested_ ? Goal::kEvict : Goal::kServe;
 }
 
 void Drainer::OnTasks(const Tasks& tasks) {
@@ -51,10 +51,14 @@ void Drainer::OnTasks(const Tasks& tasks) {
   monitor_->NotifyAll();
 }
 
-void Drainer::EvictWriters() {
+bool Drainer::EvictWriters(Duration timeout) {
   const MonitorLock lock(*monitor_);
-  evicts_ = true;
+  const uint64_t request = ++evictions_requested_;
+  const Micros deadline = context_.env->Now() + timeout;
   monitor_->NotifyAll();
+  while (evictions_done_ < request && !stopped_ && context_.env->Now() < deadline)
+    monitor_->WaitUntil(deadline);
+  return evictions_done_ >= request;
 }
 
 absl::Status Drainer::Leave(Duration timeout) {
@@ -122,13 +126,14 @@ void Drainer::Run() {
   while (true) {
     Goal pursued = Goal::kServe;
     Micros began;
+    uint64_t evictions = 0;
     {
       const MonitorLock lock(*monitor_);
       lock.Await([this] { return stopped_ || goal() != Goal::kServe; });
       if (stopped_) return;
       pursued = goal();
       began = began_;
-      evicts_ = false;
+      evictions = evictions_requested_;
     }
     // Writers may be on their way with a pipeline from before the masters knew.
     const bool early = pursued == Goal::kDrain && IsWithin(kPollsToMove);
@@ -136,6 +141,7 @@ void Drainer::Run() {
         std::ranges::all_of(context_.replicas->disks().all(), &DiskHealth::Status::complete);
     absl::Status result = EvacuateAll(pursued);
     const MonitorLock lock(*monitor_);
+    if (std::exchange(evictions_done_, evictions) != evictions) monitor_->NotifyAll();
     if (goal() != pursued || began_ != began || stopped_) continue;
     if (early) result.Update(NotExamined());
     if (pursued == Goal::kLeave && !complete)

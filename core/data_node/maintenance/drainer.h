@@ -30,8 +30,9 @@ class Drainer {
   // Takes the leader's answer to a poll.
   void OnTasks(const Tasks& tasks);
   // Makes the writers that have other servers drop this one, as after a failure. It stays in
-  // service.
-  void EvictWriters();
+  // service. Waits until each writer is disconnected or found unable to move, and returns false if
+  // that goes on after `timeout`. A running drain keeps its own schedule for the writers.
+  [[nodiscard]] bool EvictWriters(Duration timeout);
   // For a process that ends: evicts all writers, admits none, and waits until all replicas are
   // safe. The error says what is left if that cannot be reached within `timeout`.
   absl::Status Leave(Duration timeout);
@@ -69,7 +70,8 @@ class Drainer {
 
   const Context& context_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
-  bool ordered_ = false, excluded_ = false, evicts_ = false, leaving_ = false, stopped_ = false;
+  bool ordered_ = false, excluded_ = false, leaving_ = false, stopped_ = false;
+  uint64_t evictions_requested_ = 0, evictions_done_ = 0;  // calls of EvictWriters
   uint32_t other_servers_ = 0;
   Micros polled_, began_;
   std::map<ns::BlockId, Micros> evicted_;
