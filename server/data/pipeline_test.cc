@@ -60,6 +60,10 @@ class PipelineTest : public testing::Test {
     }
     return files;
   }
+  // The other file is the volume's marker. Probes and uploads of markers add more for a moment.
+  bool StoreHasOneObject() const {
+    return Eventually([this] { return FilesIn(first_.store_path(), "") == 2; });
+  }
   static std::string StoredAt(TestServer* server, const ClientBlock& block) {
     const auto stored = server->FindStored(block);
     return stored.ok() ? stored->data : stored.status().ToString();
@@ -113,7 +117,7 @@ TEST_F(PipelineTest, OnlyTheFirstServerUploads) {
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   EXPECT_EQ(Replies(&writing, 0, 0, data), kBoth);
   EXPECT_EQ(Replies(&writing, 1, data.size(), "", /*last=*/true), kBoth);
-  EXPECT_EQ(FilesIn(first_.store_path(), ""), 2u) << "the volume's marker and the object";
+  EXPECT_TRUE(StoreHasOneObject());
 }
 
 TEST_F(PipelineTest, WithoutTheSecondServerTheWriterGoesOn) {
@@ -238,7 +242,7 @@ TEST_F(PipelineTest, TheSecondServerStoresTheBlockIfTheFirstReplicaIsCorrupt) {
   FlipByte(first_.ReplicaPath(block), 600);
   ASSERT_EQ(writing.Finish(), absl::OkStatus());
   EXPECT_EQ(StoredAt(&first_, block), data);
-  EXPECT_EQ(FilesIn(first_.store_path(), ""), 2u) << "the volume's marker and the object";
+  EXPECT_TRUE(StoreHasOneObject());
 }
 
 // HBase sends each packet to all servers by itself.
