@@ -125,7 +125,7 @@ public final class Differential {
       } else {
         failed++;
         System.out.println("  again: pytest-3 tests/compat/test_differential.py --seeds " + seed + " --operations " + options.count
-            + " --compare-every 1");
+            + " --compare-every 1" + (Binding.WITH_DATA ? " --data" : "") + (Binding.WITH_SNAPSHOTS ? " -k snapshots" : " -k plain"));
       }
     }
     System.out.println("\noutcomes at the reference:\n" + Operations.coverage(coverage));

@@ -12,12 +12,13 @@ import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /** The diff that follows from listing two snapshots. It tells which side is wrong, because HDFS's diffs have faults. */
 final class ExpectedDiff {
-  private record Inode(String path, String attributes, Map<String, Long> entries) {}
+  private record Inode(String path, String attributes, long fileTime, Map<String, Long> entries) {}
 
   private final DistributedFileSystem fs;
   private final Map<Long, Inode> before = new HashMap<>();
   private final Map<Long, Inode> after = new HashMap<>();
   private final List<String> lines = new ArrayList<>();
+  private final List<String> written = new ArrayList<>(); // lines for files that differ only in their modification time
   private final Map<Long, String> created = new HashMap<>();
   private final List<Long> renamed = new ArrayList<>();
   private final boolean reversed;
@@ -44,7 +45,8 @@ final class ExpectedDiff {
   String objections(List<String> found) {
     List<String> surplus = new ArrayList<>(found);
     List<String> missing = lines.stream().filter(line -> !surplus.remove(line)).sorted().toList();
-    return !comparable ? " NOT IN BOTH" : missing.isEmpty() && surplus.isEmpty() ? "" : " MISSING " + missing + " SURPLUS " + surplus;
+    return !comparable ? " NOT IN BOTH" : missing.isEmpty() && surplus.isEmpty() ? "" : " MISSING " + missing + " SURPLUS " + surplus
+        + (missing.isEmpty() && written.containsAll(surplus) ? " ALL WRITTEN" : "");
   }
 
   private long read(String root, String snapshot, String directory, Map<Long, Inode> inodes) throws IOException {
@@ -59,7 +61,7 @@ final class ExpectedDiff {
     }
     long id = ((HdfsFileStatus) status).getFileId();
     inodes.put(id, new Inode(path, Outcome.text(List.of(status.getLen(), status.getReplication(), fs.getAclStatus(status.getPath()),
-        fs.getXAttrs(status.getPath()))), entries));
+        fs.getXAttrs(status.getPath()))), status.isFile() ? status.getModificationTime() : 0, entries));
     return id;
   }
 
@@ -68,6 +70,8 @@ final class ExpectedDiff {
     Inode now = after.get(id);
     if (!old.attributes().equals(now.attributes()) || !old.entries().equals(now.entries())) {
       lines.add("M " + old.path());
+    } else if (old.fileTime() != now.fileTime()) {
+      written.add("M " + old.path());
     }
     old.entries().forEach((name, child) -> {
       String path = before.get(child).path();
