@@ -97,7 +97,8 @@ IpcPort::IpcPort(const Services& services, net::EventLoop* loop, const Config& c
       admin_hosts_(LocalOrMasters(config)),
       started_(net::EventLoop::Now()),
       server_(loop, this, MakePortOptions(services.verifier, kerberos_)),
-      threads_(loop, kThreads) {}
+      threads_(loop, kThreads),
+      eviction_thread_(loop) {}
 
 absl::Status IpcPort::Start(const net::HostPort& where) { return server_.Listen(where, 0); }
 
@@ -134,13 +135,14 @@ void IpcPort::OnCall(const rpc::IncomingCall& call) {
 }
 
 void IpcPort::EvictWriters(rpc::IpcHandle handle) {
-  threads_.Run([this, handle]() -> net::LookupThreads::Then {
-    const bool done = services_.context().drainer->EvictWriters(kEvictionTimeout);
+  eviction_thread_.Run([this, handle]() -> net::LookupThreads::Then {
+    const absl::Status done = services_.context().drainer->EvictWriters(kEvictionTimeout);
     return [this, handle, done] {
-      if (done) return server_.Reply(handle, std::nullopt, std::string());
-      server_.ReplyError(handle, std::nullopt,
-                         rpc::IoError("The eviction is not complete yet. Check that this data "
-                                      "server reaches the masters, and try again."));
+      if (done.ok()) return server_.Reply(handle, std::nullopt, std::string());
+      server_.ReplyError(
+          handle, std::nullopt,
+          rpc::IoError(Concat("The eviction is not complete: ", done.message(),
+                              ". Check the masters with `nameraft status`, and try again.")));
     };
   });
 }

@@ -54,6 +54,7 @@ class IpcPort : public rpc::CallHandler {
   rpc::IpcServer server_;
   // For calls that wait for a disk or the masters.
   net::LookupThreads threads_;
+  net::LookupThreads eviction_thread_;  // so that readers do not wait for an eviction
 };
 
 }  // namespace jfs::data_server

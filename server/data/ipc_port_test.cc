@@ -76,13 +76,19 @@ TEST_F(IpcPortTest, EvictWritersAnswersAfterTheEviction) {
   ASSERT_EQ(writing.Write("before"), absl::OkStatus());
   masters.UpdatePipeline(block.id, block.generation_stamp, server().id() + ",another");
 
-  masters.Hold("findBlock");
-  auto answer = std::async(std::launch::async, [] {
+  const auto evict = [] {
     rpc::IpcClient admin(
         {.addresses = {{"127.0.0.1", server().ipc_port()}}, .user = os::ProcessUser()});
     return admin.Call(transfer::kClientDatanodeProtocol, "evictWriters",
                       ::hadoop::hdfs::GetDatanodeInfoRequestProto());
-  });
+  };
+
+  masters.Refuse("findBlock", "out of order");
+  EXPECT_THAT(evict().error.value().message, HasSubstr("out of order"));
+
+  masters.Allow("findBlock");
+  masters.Hold("findBlock");
+  auto answer = std::async(std::launch::async, evict);
   EXPECT_EQ(answer.wait_for(std::chrono::milliseconds(100)), std::future_status::timeout);
   EXPECT_EQ(Length(block, 0), "6");
   masters.Allow("findBlock");

@@ -332,7 +332,7 @@ void DataServer::EvictWriters() {
   if (node_ == nullptr) return;
   Trace("evicts its writers");
   Trouble(30 * kSecond);
-  threads_.Spawn([this] { (void)node_->context().drainer->EvictWriters(10 * kSecond); });
+  threads_.Spawn([this] { node_->context().drainer->EvictWriters(10 * kSecond).IgnoreError(); });
 }
 
 void DataServer::Pause(Duration time) {

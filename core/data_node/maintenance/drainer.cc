@@ -51,14 +51,14 @@ void Drainer::OnTasks(const Tasks& tasks) {
   monitor_->NotifyAll();
 }
 
-bool Drainer::EvictWriters(Duration timeout) {
+absl::Status Drainer::EvictWriters(Duration timeout) {
   const MonitorLock lock(*monitor_);
   const uint64_t request = ++evictions_requested_;
   const Micros deadline = context_.env->Now() + timeout;
   monitor_->NotifyAll();
   while (evictions_done_ < request && !stopped_ && context_.env->Now() < deadline)
     monitor_->WaitUntil(deadline);
-  return evictions_done_ >= request;
+  return evictions_done_ >= request ? eviction_result_ : absl::DeadlineExceededError("timed out");
 }
 
 absl::Status Drainer::Leave(Duration timeout) {
@@ -141,8 +141,11 @@ void Drainer::Run() {
         std::ranges::all_of(context_.replicas->disks().all(), &DiskHealth::Status::complete);
     absl::Status result = EvacuateAll(pursued);
     const MonitorLock lock(*monitor_);
-    if (std::exchange(evictions_done_, evictions) != evictions) monitor_->NotifyAll();
-    if (goal() != pursued || began_ != began || stopped_) continue;
+    if (std::exchange(evictions_done_, evictions) != evictions) {
+      eviction_result_ = pursued == Goal::kEvict ? result : absl::OkStatus();
+      monitor_->NotifyAll();
+    }
+    if (pursued == Goal::kEvict || goal() != pursued || began_ != began || stopped_) continue;
     if (early) result.Update(NotExamined());
     if (pursued == Goal::kLeave && !complete)
       result.Update(absl::FailedPreconditionError("a disk cannot be read"));
@@ -162,10 +165,10 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
       for (size_t i = first; i < listed.size(); i += kEvacuatedAtOnce) {
         if (listed[i].has_writer) {
           results[i] = EvictWriter(goal, listed[i]);
-        } else if (listed[i].taken || context_.tasks->stopped()) {
-          results[i] = absl::UnavailableError("it is being stored");
         } else if (goal != Goal::kEvict) {
-          results[i] = Evacuate(goal, listed[i].block);
+          results[i] = listed[i].taken || context_.tasks->stopped()
+                           ? absl::UnavailableError("it is being stored")
+                           : Evacuate(goal, listed[i].block);
         }
       }
     });
@@ -188,11 +191,14 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
 
 absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
   const OpenBlock& block = replica.block;
+  const auto stays = [goal](bool passes, const char* text) {
+    return goal == Goal::kEvict ? absl::OkStatus() : Obstacle(passes, text);
+  };
   // It would give up this replica, which may be its last. Its next heartbeat tells it.
   if (replica.pipeline_broken && goal != Goal::kLeave)
-    return absl::UnavailableError("its writer has yet to replace another server");
+    return stays(/*passes=*/true, "its writer has yet to replace another server");
   if (goal == Goal::kDrain && IsWithin(kPollsToFinish))
-    return absl::UnavailableError("it is being written");
+    return stays(/*passes=*/true, "it is being written");
   if (goal != Goal::kLeave) {
     MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
@@ -201,14 +207,13 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
       return absl::FailedPreconditionError(
           "its writer cannot move while the masters are read-only");
     if (block.file_id == 0 || (known.open && known.writers.empty()))
-      return absl::UnavailableError("it is being written");
+      return stays(/*passes=*/true, "it is being written");
     const size_t width = ns::ServersIn(known.writers).size();
     if (width == 1)
-      return absl::FailedPreconditionError(
-          "its writer has no other replica, and has to end the block");
+      return stays(/*passes=*/false, "its writer has no other replica, and has to end the block");
     if (const MonitorLock lock(*monitor_);
         width > other_servers_ && (goal == Goal::kDrain || width > 2))
-      return absl::FailedPreconditionError("no data server can replace this one in its pipeline");
+      return stays(/*passes=*/false, "no data server can replace this one in its pipeline");
   }
   {
     const MonitorLock lock(*monitor_);
@@ -216,7 +221,7 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
   }
   context_.replicas->Evict(block.id,
                            goal == Goal::kEvict ? Eviction::kAsFailure : Eviction::kAsRestart);
-  return absl::UnavailableError("its writer is moving to another server");
+  return stays(/*passes=*/true, "its writer is moving to another server");
 }
 
 absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {

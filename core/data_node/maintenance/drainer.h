@@ -30,9 +30,9 @@ class Drainer {
   // Takes the leader's answer to a poll.
   void OnTasks(const Tasks& tasks);
   // Makes the writers that have other servers drop this one, as after a failure. It stays in
-  // service. Waits until each writer is disconnected or found unable to move, and returns false if
-  // that goes on after `timeout`. A running drain keeps its own schedule for the writers.
-  [[nodiscard]] bool EvictWriters(Duration timeout);
+  // service. Waits until each writer is disconnected or found unable to move. Fails if the
+  // masters cannot serve the move, or after `timeout`. A running drain keeps its own schedule.
+  absl::Status EvictWriters(Duration timeout);
   // For a process that ends: evicts all writers, admits none, and waits until all replicas are
   // safe. The error says what is left if that cannot be reached within `timeout`.
   absl::Status Leave(Duration timeout);
@@ -57,7 +57,7 @@ class Drainer {
   Goal goal() const;  // REQUIRES: the monitor is held
 
   // These return OK if the disks are not needed, and FailedPrecondition if more attempts will not
-  // change that soon.
+  // change that soon. With kEvict, a replica that stays is no error.
   absl::Status EvacuateAll(Goal goal);
   absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica);
   absl::Status Evacuate(Goal goal, const OpenBlock& listed);
@@ -72,6 +72,7 @@ class Drainer {
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool ordered_ = false, excluded_ = false, leaving_ = false, stopped_ = false;
   uint64_t evictions_requested_ = 0, evictions_done_ = 0;  // calls of EvictWriters
+  absl::Status eviction_result_;
   uint32_t other_servers_ = 0;
   Micros polled_, began_;
   std::map<ns::BlockId, Micros> evicted_;
