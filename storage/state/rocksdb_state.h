@@ -15,8 +15,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "rocksdb/cache.h"
-#include "rocksdb/db.h"
 #include "rocksdb/env.h"
 
 #include "core/kv/state_store.h"
@@ -24,6 +22,11 @@
 #include "core/raft/types.h"
 #include "storage/state/read_ahead.h"
 #include "storage/state/write_buffer.h"
+
+// In RocksDB 11, db.h needs exceptions, and the master is compiled without them.
+namespace rocksdb {
+class DB;
+}  // namespace rocksdb
 
 namespace jfs::storage {
 
