@@ -27,6 +27,7 @@ def jfs_cc_proto_library(name, srcs, deps = [], **kwargs):
               " ".join(["$(location :%s)" % src for src in srcs]),
         tools = srcs,
         message = "Generating C++ from",
+        tags = ["protoc"],
         visibility = ["//visibility:private"],
     )
 

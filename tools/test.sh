@@ -178,6 +178,8 @@ if [[ " ${waiting[*]} " == *" scenarios "* ]]; then
 elif ((${#waiting[@]} > 0)); then
   install_programs
 fi
+# clang-tidy reads generated headers. In its lane, it would wait for the other lanes' builds.
+if ((${#linting[@]} > 0)); then bazel_build --build_tag_filters=protoc //...; fi
 # Lint takes the cores that the others leave idle, as when a build waits for its last unit.
 run_lanes "${computing[*]}" "${linting[*]}" "${waiting[*]}"
 summarize "${#chosen[@]}"
