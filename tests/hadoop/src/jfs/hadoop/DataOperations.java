@@ -116,7 +116,7 @@ final class DataOperations {
         if (blocks && !status.isDirectory()) {
           length -= length % status.getBlockSize();
         }
-        fs.truncate(new Path(path), length);
+        side.truncate(fs, new Path(path), length);
         waitUntilClosed(side, path);
         return "to " + length;
       });

@@ -14,17 +14,19 @@ import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 final class ExpectedDiff {
   private record Inode(String path, String attributes, long fileTime, Map<String, Long> entries) {}
 
+  private final Side side;
   private final DistributedFileSystem fs;
   private final Map<Long, Inode> before = new HashMap<>();
   private final Map<Long, Inode> after = new HashMap<>();
   private final List<String> lines = new ArrayList<>();
-  private final List<String> written = new ArrayList<>(); // lines for files that differ only in their modification time
+  private final List<String> truncated = new ArrayList<>(); // lines for files that are back at their old length
   private final Map<Long, String> created = new HashMap<>();
   private final List<Long> renamed = new ArrayList<>();
   private final boolean reversed;
   private final boolean comparable;
 
   ExpectedDiff(Side side, String directory, String from, String until) throws IOException {
+    this.side = side;
     fs = side.as(Side.SUPERUSER);
     String root = SnapshotOperations.listOf(fs.getSnapshottableDirListing()).stream().map(one -> one.getFullPath().toString())
         .filter(path -> path.equals("/") || (directory + "/").startsWith(path + "/")).findAny().orElse("/");
@@ -46,7 +48,7 @@ final class ExpectedDiff {
     List<String> surplus = new ArrayList<>(found);
     List<String> missing = lines.stream().filter(line -> !surplus.remove(line)).sorted().toList();
     return !comparable ? " NOT IN BOTH" : missing.isEmpty() && surplus.isEmpty() ? "" : " MISSING " + missing + " SURPLUS " + surplus
-        + (missing.isEmpty() && written.containsAll(surplus) ? " ALL WRITTEN" : "");
+        + (missing.isEmpty() && truncated.containsAll(surplus) ? " ALL TRUNCATED" : "");
   }
 
   private long read(String root, String snapshot, String directory, Map<Long, Inode> inodes) throws IOException {
@@ -70,8 +72,8 @@ final class ExpectedDiff {
     Inode now = after.get(id);
     if (!old.attributes().equals(now.attributes()) || !old.entries().equals(now.entries())) {
       lines.add("M " + old.path());
-    } else if (old.fileTime() != now.fileTime()) {
-      written.add("M " + old.path());
+    } else if (old.fileTime() != now.fileTime() && side.wasTruncated(id)) {
+      truncated.add("M " + old.path());
     }
     old.entries().forEach((name, child) -> {
       String path = before.get(child).path();

@@ -76,7 +76,7 @@ final class FileOperations {
       String path = draw.oldFile();
       String user = draw.userOf(path);
       long length = draw.oneIn(4) ? draw.of(1L, -1L) : 0;
-      return new Operation(name, user, path + ", " + length, (side, fs) -> fs.truncate(new Path(path), length));
+      return new Operation(name, user, path + ", " + length, (side, fs) -> side.truncate(fs, new Path(path), length));
     });
     to.add("concat", 8, (name, draw) -> {
       String target = draw.oldFile();

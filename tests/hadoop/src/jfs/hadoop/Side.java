@@ -4,8 +4,10 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URI;
 import java.security.PrivilegedExceptionAction;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -17,6 +19,7 @@ import org.apache.hadoop.hdfs.DFSOutputStream;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.apache.hadoop.hdfs.protocol.ClientProtocol;
 import org.apache.hadoop.hdfs.protocol.HdfsConstants;
+import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.ipc.RemoteException;
 import org.apache.hadoop.security.UserGroupInformation;
 
@@ -32,6 +35,7 @@ final class Side {
   private final Map<String, DistributedFileSystem> fileSystems = new LinkedHashMap<>();
   private final Map<String, String> clientNames = new LinkedHashMap<>();
   private final Map<Integer, FSDataOutputStream> open = new TreeMap<>();
+  private final Set<Long> truncated = new HashSet<>();
   private final DistributedFileSystem composite;
 
   /**
@@ -54,6 +58,17 @@ final class Side {
     Configuration other = new Configuration(conf);
     other.set("dfs.checksum.combine.mode", "COMPOSITE_CRC");
     this.composite = (DistributedFileSystem) FileSystem.newInstance(uri, other);
+  }
+
+  /** Truncates a file, and remembers it for {@link #wasTruncated}. */
+  boolean truncate(FileSystem fs, Path path, long length) throws IOException {
+    boolean done = fs.truncate(path, length);
+    truncated.add(((HdfsFileStatus) fs.getFileStatus(path)).getFileId());
+    return done;
+  }
+
+  boolean wasTruncated(long fileId) {
+    return truncated.contains(fileId);
   }
 
   String name() {
