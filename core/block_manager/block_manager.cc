@@ -103,6 +103,8 @@ bool BlockManager::IsForeign(uint64_t cluster) const {
 
 absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
   if (server.cluster != 0 && IsForeign(server.cluster)) {
+    // Without a state, as on a follower of the backend `ots`, this may be one of our own servers.
+    if (cluster_ == 0) servers_.MissHeartbeat(now);
     return ForeignCluster(server.cluster, cluster_);
   }
   if (server.ready && server.cluster != 0 && server.seen.branch != cluster_mode_.branch) {

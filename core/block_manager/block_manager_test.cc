@@ -122,6 +122,25 @@ TEST_F(BlockManagerTest, ARecoveryAsksAllReplicas) {
   EXPECT_EQ(ActionAfter("a", 5), Action::kStore);
 }
 
+// With the backend `ots`, a follower learns its cluster only when it takes over.
+TEST_F(BlockManagerTest, RefusedHeartbeatsAreNoSilence) {
+  const uint64_t cluster = manager_.cluster();
+  manager_.SetVolumes({});
+  for (int second = 0; second < 3600; ++second) {
+    now_ = now_ + kSecond;
+    manager_.servers().Expire(now_);
+    ASSERT_FALSE(manager_.OnHeartbeat({.id = "a", .cluster = cluster}, now_).ok());
+  }
+  manager_.SetVolumes({{1, std::string(16, 'v')}});
+  EXPECT_FALSE(manager_.servers().settled());
+  const Micros took_over = now_;
+  while (PollAs("c").recoveries.empty() && now_ < took_over + 3600 * kSecond) {
+    now_ = now_ + kSecond;
+    Heartbeat("c");
+  }
+  EXPECT_EQ(now_ - took_over, RecoveryTimeouts().gone) << "until the recovery is forced";
+}
+
 TEST_F(BlockManagerTest, OneServerThatReachesAVolumeMaintainsIt) {
   Heartbeat("a", {.number = 1, .readable = false});
   Heartbeat("b");

@@ -99,6 +99,11 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   return absl::OkStatus();
 }
 
+void DataServerRegistry::MissHeartbeat(Micros now) {
+  Advance(now);
+  listening_since_ = now_;
+}
+
 void DataServerRegistry::Leave(std::string_view id) { MarkDead(id, /*left=*/true); }
 
 void DataServerRegistry::MarkDead(std::string_view id, bool left) {

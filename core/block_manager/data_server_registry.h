@@ -39,6 +39,8 @@ class DataServerRegistry {
   // Takes a heartbeat. InvalidArgument names a field that cannot be right. ResourceExhausted: there
   // are too many servers.
   absl::Status Report(DataServerInfo server, Micros now);
+  // This master could not take a heartbeat, so it does not know who was alive until now.
+  void MissHeartbeat(Micros now);
   // A server says that it ends now.
   void Leave(std::string_view id);
   // Returns the servers that have died of silence since the last call.
