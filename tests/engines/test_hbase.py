@@ -16,7 +16,7 @@ from subprocess import PIPE
 
 import pytest
 from engines import HERE, write_site
-from harness import DFSADMIN, SUPERUSER, free_port, spawn
+from harness import DFSADMIN, SUPERUSER, free_port, spawn, wait_for
 
 NETTY = "-Dorg.apache.hbase.thirdparty.io.netty.tryReflectionSetAccessible=true"
 
@@ -184,7 +184,7 @@ def test_rolling_restart(check, site, cluster, programs, ask):
             cluster.terminate(server.stem)
             cluster("start")
             ask("more")
-        check.succeeds(f"{name}: the finalization", dfsadmin("-finalizeUpgrade"))
+        wait_for(f"{name}: the finalization", lambda: dfsadmin("-finalizeUpgrade").ok, 60)
         ask("more")
         rows = ask("stop")
         check.that(f"{name}: the RegionServer goes on", not site.lines("regionserver", "ABORTING"))

@@ -53,7 +53,8 @@ def log(check, option, programs, work, new_cluster):
             cluster("start")
             log.append(1)
         check.reads("before the upgrade is finalized", cluster.fs("-cat", "/log"), log.copy)
-        Client(work / "client", cluster.masters).run(DFSADMIN, "-finalizeUpgrade").must()
+        client = Client(work / "client", cluster.masters)
+        wait_for("the finalization", lambda: client.run(DFSADMIN, "-finalizeUpgrade").ok, 60)
     return log
 
 

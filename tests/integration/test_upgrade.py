@@ -75,7 +75,7 @@ def test_older_release(check, old, programs, work, new_cluster, backend):
     switch(MASTERS, programs)
     check.prints("an old data server blocks the finalization", "runs an older version", dfsadmin("-finalizeUpgrade"))
     switch(DATA_SERVERS, programs)
-    check.succeeds("the finalization", dfsadmin("-finalizeUpgrade"))
+    wait_for("the finalization", lambda: dfsadmin("-finalizeUpgrade").ok, 60)
     use("after the finalization")
     query = dfsadmin("-upgrade", "query")
     check.that("every master knows it", query.out.count("Upgrade finalized") == len(MASTERS), query)

@@ -95,6 +95,12 @@ void NameNodeService::Handle(RpcCall& call) {
   if (needs_leader && forwarder_ != nullptr && forwarder_->Forward(call, facts_->now)) return;
   auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
   ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
+  // The plan has checked the versions of only those data servers that this master knows.
+  if (std::get_if<ns::FinalizeUpgrade>(operation) != nullptr && node_->serving() &&
+      UpgradeStateOf(*node_) == UpgradeState::kOpen && !facts_->block_manager.servers().settled()) {
+    return call.responder.Refuse(rpc::RetriableError(
+        "The leader may not have heard from all data servers yet. Try again in a few seconds."));
+  }
   if (operation != nullptr && facts_->security.has_value()) {
     if (auto refusal = CompleteTokenCommand(call.auth.get(), operation)) {
       call.Audit(/*allowed=*/false, operation);

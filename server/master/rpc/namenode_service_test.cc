@@ -66,6 +66,22 @@ TEST_F(NameNodeServiceTest, EveryOutcomeBecomesWhatTheClientActsOn) {
   EXPECT_EQ(client->failovers(), 2u);
 }
 
+TEST_F(NameNodeServiceTest, AFinalizationWaitsForTheHeartbeats) {
+  node_.world.ReplaceRow(ns::MetaKey(ns::MetaRow::kLimits),
+                         ns::EncodeRecord(ns::SetLimits{.version = ns::kNewestVersion - 1}));
+  node_.world.Reopen();
+  blocks::DataServerRegistry& servers = services_.facts.block_manager.servers();
+  servers.Expire(Micros(1));
+  auto client = Client("root");
+  client->Submit(kClientProtocol, "finalizeUpgrade", ::hadoop::hdfs::FinalizeUpgradeRequestProto());
+  ASSERT_TRUE(
+      Until(client.get(), [&] { return services_.router.counts().contains("finalizeUpgrade"); }));
+  EXPECT_EQ(node_.commands.size(), 0u);
+  servers.Expire(Micros(1) + blocks::DataServerRegistry::kSettling);
+  ASSERT_TRUE(Until(client.get(), [&] { return node_.commands.size() == 1; }));
+  node_.Reply({.call = node_.commands[0].call, .reply = Done(9)});
+}
+
 TEST_F(NameNodeServiceTest, MsyncAnswersOnlyThePosition) {
   auto client = Client("alice");
   client->Submit(kClientProtocol, "msync", ::hadoop::hdfs::MsyncRequestProto());
