@@ -93,7 +93,7 @@ bool HttpExchange::refused() const {
 
 bool HttpExchange::answered_whole() const {
   const std::lock_guard<std::mutex> lock(mutex_);
-  return head_.has_value() && !head_->streams;
+  return head_.has_value() && (!head_->streams || head_->response.status >= 400);
 }
 
 bool HttpExchange::Offer(std::string_view bytes) {

@@ -58,8 +58,8 @@ class HttpExchange {
   bool TakeNews();
   bool wants_body() const;
   bool answered() const;
-  bool answered_whole() const;  // with Answer
-  bool refused() const;         // that, and with an error
+  bool answered_whole() const;  // with Answer, or with any error
+  bool refused() const;         // with Answer, and with an error
   // Takes all of `bytes`, or returns false because there is no room now.
   bool Offer(std::string_view bytes);
   void EndBody();

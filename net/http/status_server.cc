@@ -79,6 +79,12 @@ std::string_view ValueOf(MHD_Connection* connection, MHD_ValueKind kind, const c
   return value == nullptr ? std::string_view() : std::string_view(value);
 }
 
+bool AnnouncesBody(MHD_Connection* connection) {
+  const std::string_view length = ValueOf(connection, MHD_HEADER_KIND, "Content-Length");
+  return (!length.empty() && length != "0") ||
+         !ValueOf(connection, MHD_HEADER_KIND, "Transfer-Encoding").empty();
+}
+
 // The next call can overwrite the result.
 const MHD_ConnectionInfo& InfoOf(MHD_Connection* connection, MHD_ConnectionInfoType type) {
   const MHD_ConnectionInfo* const info = MHD_get_connection_info(connection, type);
@@ -228,7 +234,10 @@ MHD_Result Relay(Visitor* visitor, const char* piece, size_t* size) {
     // Other clients send their bodies without asking. If those were not read, the kernel would
     // reset the connection, and the answer would be lost.
     const bool asks = !ValueOf(visitor->connection, MHD_HEADER_KIND, "Expect").empty();
-    if (answered && asks) return QueueWorkersAnswer(visitor);
+    // A stream keeps its slot, so it must not wait for a body that may never come.
+    const bool cannot_wait =
+        answered && !exchange.answered_whole() && AnnouncesBody(visitor->connection);
+    if ((answered && asks) || cannot_wait) return QueueWorkersAnswer(visitor);
     visitor->in_body = true;
     RepeatHangUp(visitor->fd);
     return MHD_YES;

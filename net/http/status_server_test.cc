@@ -347,6 +347,21 @@ TEST_F(StatusServerUnderLoad, AnAnsweredRequestCannotStayByDrippingItsBody) {
   EXPECT_THAT(Finish(*Put("b")), HasSubstr("200 OK"));
 }
 
+TEST_F(StatusServerUnderAttack, AStreamedResponseHoldsNoSlotForAMissingBody) {
+  const auto begun = std::make_shared<std::atomic<int>>();
+  StatusServer::Options options = RouteToWork([begun](HttpExchange* exchange) {
+    exchange->AnswerAndBreak({.status = ++*begun == 1 ? 403u : 200u, .body = "text"});
+  });
+  options.max_work = 1;
+  Start(options);
+  std::vector<std::unique_ptr<Visitor>> all(3);
+  for (auto& visitor : all) {
+    visitor = std::make_unique<Visitor>(port());
+    visitor->Send("GET /work HTTP/1.1\r\nHost: m\r\nContent-Length: 9\r\n\r\n");
+  }
+  EXPECT_TRUE(Eventually([&] { return *begun == 3; }));
+}
+
 TEST_F(StatusServerUnderAttack, WorkerIsHeldBackUntilItsSilentClientIsClosed) {
   const auto sent = std::make_shared<std::promise<size_t>>();
   StatusServer::Options options = RouteToWork([sent](HttpExchange* exchange) {
