@@ -9,6 +9,7 @@
 #include "core/base/hash.h"
 #include "core/blocks/authority.h"
 #include "core/blocks/ownership.h"
+#include "core/ns/api/cluster_version.h"
 #include "core/ns/api/server_list.h"
 
 namespace jfs::blocks {
@@ -178,6 +179,9 @@ Tasks BlockManager::OrdersFor(const std::string& server, Micros now) const {
 }
 
 Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now) {
+  if (last_poll_ == Micros() || now > last_poll_ + DataServerRegistry::kSilence)
+    polled_since_ = now;
+  last_poll_ = now;
   if (now > swept_ + kRecoveryLifetime) {
     swept_ = now;
     std::erase_if(recoveries_,
@@ -240,10 +244,11 @@ std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
     // A server can send heartbeats, and still be unable to read its disk.
     if (one.report.has_value()) continue;
     one.silence = std::max(servers_.SilenceOf(writer), now - asked_since);
-    // After a long outage of all servers, the first one that is back must not end all recoveries.
-    if (one.silence != DataServerRegistry::kForever && now - recovery.began < kRejoinTime) {
-      one.silence = now - asked_since;
-    }
+    if (one.silence == DataServerRegistry::kForever) continue;
+    // After a long outage of a rack, the first server that is back must not end all recoveries.
+    if (now - recovery.began < kRejoinTime) one.silence = now - asked_since;
+    // While this master did not lead, or no server reached it, it may have been cut off itself.
+    one.silence = std::min(one.silence, now - polled_since_);
   }
   const auto place =
       static_cast<size_t>(std::find(writers.begin(), writers.end(), server) - writers.begin());
@@ -429,6 +434,18 @@ BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const n
 
 void BlockManager::Suspect(ns::InodeId file, ns::BlockId block) {
   if (suspects_.size() < kMaxSuspects) suspects_.insert({file, block});
+}
+
+absl::Status BlockManager::CheckVersions() const {
+  for (const DataServerInfo& server : servers_.live()) {
+    if (server.feature_level >= ns::kNewestVersion) continue;
+    return absl::FailedPreconditionError(Concat("The data server on ", server.host_name, ":",
+                                                server.data_port,
+                                                " runs an older version. Upgrade it first."));
+  }
+  if (servers_.settled()) return absl::OkStatus();
+  return absl::UnavailableError(
+      "The leader may not have heard from all data servers yet. Try again in a few seconds.");
 }
 
 absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {

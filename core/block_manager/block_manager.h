@@ -127,6 +127,9 @@ class BlockManager {
   // caller has to repeat it until the heartbeats show the change. `name` is its id, host or
   // host:port. Returns the server, or says why it cannot.
   absl::StatusOr<const DataServerInfo*> Drain(std::string_view name, bool drains, Micros now);
+  // An operator wants to finalize an upgrade. FailedPrecondition names a live server that runs an
+  // older version. Unavailable if this master may not have heard from all servers yet.
+  absl::Status CheckVersions() const;
   // The servers with these names stay drained.
   void Exclude(std::set<std::string, std::less<>> names) { excluded_ = std::move(names); }
 
@@ -170,7 +173,8 @@ class BlockManager {
   uint64_t resumed_blocks_ = 0;
   std::map<uint32_t, uint64_t> volume_tags_;  // by number
   std::map<ns::BlockId, Recovery> recoveries_;
-  Micros swept_;  // when recoveries that nobody polls were last dropped
+  Micros polled_since_, last_poll_;  // the latest period in which polls came without a break
+  Micros swept_;                     // when recoveries that nobody polls were last dropped
   std::vector<Tasks::Claim> claims_;
   Micros claims_until_;
   std::set<blocks::Suspect> suspects_;

@@ -42,6 +42,15 @@ class BlockManagerTest : public testing::Test {
         .recoveries.at(0)
         .action;
   }
+  // Only the server c is alive meanwhile.
+  Duration TimeUntilForced() {
+    const Micros began = now_;
+    while (PollAs("c").recoveries.empty() && now_ < began + 3600 * kSecond) {
+      now_ = now_ + kSecond;
+      Heartbeat("c");
+    }
+    return now_ - began;
+  }
 
   BlockManager manager_;
   Micros now_{kSecond};
@@ -133,12 +142,33 @@ TEST_F(BlockManagerTest, RefusedHeartbeatsAreNoSilence) {
   }
   manager_.SetVolumes({{1, std::string(16, 'v')}});
   EXPECT_FALSE(manager_.servers().settled());
-  const Micros took_over = now_;
-  while (PollAs("c").recoveries.empty() && now_ < took_over + 3600 * kSecond) {
-    now_ = now_ + kSecond;
-    Heartbeat("c");
+  EXPECT_EQ(TimeUntilForced(), RecoveryTimeouts().gone);
+}
+
+TEST_F(BlockManagerTest, SilenceCountsFromTheTakeover) {
+  for (const char* id : {"a", "b"}) Heartbeat(id);
+  // In the second round, this master still remembers the recovery from its earlier term.
+  for (const int seconds_as_follower : {3600, 60}) {
+    for (int second = 0; second < seconds_as_follower; ++second) {
+      now_ = now_ + kSecond;
+      Heartbeat("c");
+      manager_.servers().Expire(now_);
+    }
+    EXPECT_EQ(TimeUntilForced(), RecoveryTimeouts().gone) << seconds_as_follower;
   }
-  EXPECT_EQ(now_ - took_over, RecoveryTimeouts().gone) << "until the recovery is forced";
+}
+
+TEST_F(BlockManagerTest, AnOldDataServerBlocksTheFinalization) {
+  const auto check = [this](uint64_t version) {
+    DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
+    server.feature_level = version;
+    EXPECT_TRUE(manager_.OnHeartbeat(server, now_).ok());
+    return manager_.CheckVersions();
+  };
+  EXPECT_TRUE(absl::IsUnavailable(check(ns::kNewestVersion)));
+  now_ = now_ + DataServerRegistry::kSettling;
+  EXPECT_TRUE(absl::IsFailedPrecondition(check(ns::kNewestVersion - 1)));
+  EXPECT_TRUE(check(ns::kNewestVersion).ok());
 }
 
 TEST_F(BlockManagerTest, OneServerThatReachesAVolumeMaintainsIt) {

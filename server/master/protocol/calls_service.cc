@@ -4,7 +4,6 @@
 #include <iterator>
 
 #include "core/base/concat.h"
-#include "core/ns/api/cluster_version.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
@@ -211,14 +210,7 @@ Answer FinalizeOnFollower(const ServiceFacts&, const Plan&, const LocalState& st
   return Serialized(FinalizeUpgradeResponseProto());
 }
 
-void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequestProto&,
-                         Plan* plan) {
-  for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
-    if (server.feature_level >= ns::kNewestVersion) continue;
-    return Refuse(
-        plan, rpc::IoError(Concat("The data server on ", server.host_name, ":", server.data_port,
-                                  " runs an older version. Upgrade it first.")));
-  }
+void PlanFinalizeUpgrade(const ServiceFacts&, const FinalizeUpgradeRequestProto&, Plan* plan) {
   // `hdfs dfsadmin -finalizeUpgrade` checks that a master leads, and then calls all of them.
   plan->answer_locally = FinalizeOnFollower;
   Mutate(plan, ns::FinalizeUpgrade{}, EmptyAnswer<FinalizeUpgradeResponseProto>);

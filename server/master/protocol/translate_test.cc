@@ -32,19 +32,6 @@ TEST(Translate, MkdirsKeepsTheBitsThatHdfsKeeps) {
   EXPECT_EQ(OperationOf<ns::Mkdirs>(PlanOf("mkdirs", in)).mode, 01777);
 }
 
-TEST(Translate, AnOldDataServerBlocksTheFinalization) {
-  const auto plan = [](uint64_t version) {
-    blocks::DataServerInfo server;
-    server.id = server.address = server.host_name = "a";
-    server.feature_level = version;
-    ServiceFacts facts = Facts();
-    EXPECT_TRUE(facts.block_manager.OnHeartbeat(server, Micros(1)).ok());
-    return Translate(facts, rpc::kClientProtocol, 1, "finalizeUpgrade", "");
-  };
-  EXPECT_THAT(ErrorIn(plan(ns::kNewestVersion - 1)).message, HasSubstr("runs an older version"));
-  EXPECT_TRUE(std::holds_alternative<Mutation>(plan(ns::kNewestVersion).action));
-}
-
 TEST(Translate, Create) {
   CreateRequestProto in;
   in.set_src("/f");

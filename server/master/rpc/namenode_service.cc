@@ -81,6 +81,16 @@ void BindLeasesToUser(const std::string& user, protocol::Plan* plan) {
   }
 }
 
+std::optional<rpc::IpcError> CheckFinalization(const blocks::BlockManager& manager,
+                                               const NodeClient& node) {
+  const absl::Status checked = manager.CheckVersions();
+  if (absl::IsFailedPrecondition(checked)) return rpc::IoError(std::string(checked.message()));
+  // A call that changes nothing need not wait for heartbeats.
+  if (checked.ok() || !node.serving() || UpgradeStateOf(node) != UpgradeState::kOpen)
+    return std::nullopt;
+  return rpc::RetriableError(std::string(checked.message()));
+}
+
 }  // namespace
 
 void NameNodeService::Handle(RpcCall& call) {
@@ -95,12 +105,6 @@ void NameNodeService::Handle(RpcCall& call) {
   if (needs_leader && forwarder_ != nullptr && forwarder_->Forward(call, facts_->now)) return;
   auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
   ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
-  // The plan has checked the versions of only those data servers that this master knows.
-  if (std::get_if<ns::FinalizeUpgrade>(operation) != nullptr && node_->serving() &&
-      UpgradeStateOf(*node_) == UpgradeState::kOpen && !facts_->block_manager.servers().settled()) {
-    return call.responder.Refuse(rpc::RetriableError(
-        "The leader may not have heard from all data servers yet. Try again in a few seconds."));
-  }
   if (operation != nullptr && facts_->security.has_value()) {
     if (auto refusal = CompleteTokenCommand(call.auth.get(), operation)) {
       call.Audit(/*allowed=*/false, operation);
@@ -116,6 +120,10 @@ void NameNodeService::Handle(RpcCall& call) {
         (plan.category == protocol::Category::kUnchecked || node_->serving())) {
       call.Audit(/*allowed=*/true);
     }
+  }
+  if (std::get_if<ns::FinalizeUpgrade>(operation) != nullptr) {
+    if (auto refusal = CheckFinalization(facts_->block_manager, *node_))
+      return call.responder.Refuse(*std::move(refusal));
   }
   Execute(call, std::move(plan));
 }
