@@ -47,7 +47,8 @@ void HttpExchange::BeginAnswer(HttpResponse head, std::optional<uint64_t> length
 }
 
 void HttpExchange::AnswerAndBreak(HttpResponse response) {
-  const std::string body = std::exchange(response.body, "");
+  // The head keeps its copy, for a refusal in the middle of an upload.
+  const std::string body = response.body;
   BeginAnswer(std::move(response), std::nullopt);
   Send(body);
 }
@@ -88,7 +89,7 @@ bool HttpExchange::answered() const {
 
 bool HttpExchange::refused() const {
   const std::lock_guard lock(mutex_);
-  return head_.has_value() && !head_->streams && head_->response.status >= 400;
+  return head_.has_value() && head_->response.status >= 400;
 }
 
 bool HttpExchange::answered_whole() const {

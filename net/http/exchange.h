@@ -59,7 +59,7 @@ class HttpExchange {
   bool wants_body() const;
   bool answered() const;
   bool answered_whole() const;  // with Answer, or with any error
-  bool refused() const;         // with Answer, and with an error
+  bool refused() const;         // with an error
   // Takes all of `bytes`, or returns false because there is no room now.
   bool Offer(std::string_view bytes);
   void EndBody();

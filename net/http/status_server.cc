@@ -200,10 +200,12 @@ void RefuseRestOfBody(Visitor* visitor) {
   if (visitor->exchange == nullptr || !visitor->exchange->refused() ||
       std::exchange(visitor->answering, true))
     return;
-  const HttpResponse page = visitor->exchange->TakeHead().response;
+  const HttpExchange::Head head = visitor->exchange->TakeHead();
+  const HttpResponse& page = head.response;
+  const size_t length = page.body.size() + (head.streams ? 1 : 0);  // a broken stream stays broken
   const std::string text =
       Concat("HTTP/1.1 ", page.status, " ", MHD_get_reason_phrase_for(page.status),
-             "\r\nContent-Type: ", page.type, "\r\nContent-Length: ", page.body.size(),
+             "\r\nContent-Type: ", page.type, "\r\nContent-Length: ", length,
              "\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n", page.body);
   if (gnutls_session_t session = FindTlsSession(visitor->connection)) {
     (void)gnutls_record_send(session, text.data(), text.size());

@@ -362,6 +362,17 @@ TEST_F(StatusServerUnderAttack, AStreamedResponseHoldsNoSlotForAMissingBody) {
   EXPECT_TRUE(Eventually([&] { return *begun == 3; }));
 }
 
+TEST_F(StatusServerUnderAttack, AStreamedErrorEndsAnUpload) {
+  Start(RouteToWork(
+      [](HttpExchange* exchange) { exchange->AnswerAndBreak({.status = 403, .body = "text"}); }));
+  Visitor visitor(port());
+  visitor.Send("PUT /work HTTP/1.1\r\nHost: m\r\nContent-Length: 9000000000\r\n\r\n");
+  ASSERT_LT(visitor.Flood(std::string(100'000, 'x'), 2 * kBuffered), 2 * kBuffered);
+  const std::string response = visitor.Rest();
+  EXPECT_THAT(response, testing::EndsWith("text"));
+  EXPECT_THAT(response, HasSubstr("Content-Length: 5")) << "it must not look complete";
+}
+
 TEST_F(StatusServerUnderAttack, WorkerIsHeldBackUntilItsSilentClientIsClosed) {
   const auto sent = std::make_shared<std::promise<size_t>>();
   StatusServer::Options options = RouteToWork([sent](HttpExchange* exchange) {
