@@ -135,8 +135,11 @@ void IpcPort::OnCall(const rpc::IncomingCall& call) {
 }
 
 void IpcPort::EvictWriters(rpc::IpcHandle handle) {
-  eviction_thread_.Run([this, handle]() -> net::LookupThreads::Then {
-    const absl::Status done = services_.context().drainer->EvictWriters(kEvictionTimeout);
+  // The time in the queue counts, too.
+  const Micros deadline = net::EventLoop::Now() + kEvictionTimeout;
+  eviction_thread_.Run([this, handle, deadline]() -> net::LookupThreads::Then {
+    const Duration left = deadline - std::min(deadline, net::EventLoop::Now());
+    const absl::Status done = services_.context().drainer->EvictWriters(left);
     return [this, handle, done] {
       if (done.ok()) return server_.Reply(handle, std::nullopt, std::string());
       server_.ReplyError(
