@@ -1,11 +1,20 @@
 """Fixtures for masters that a test starts itself."""
 
+import os
 import re
+from pathlib import Path
 
 import pytest
 
 pytest.register_assert_rewrite("masters")
 from masters import SECRET, Group, Tablestore
+
+
+def pytest_collection_modifyitems(items):
+    """Keeps only the tests of this Bazel shard."""
+    if shards := int(os.environ.get("TEST_TOTAL_SHARDS", "0")):
+        Path(os.environ["TEST_SHARD_STATUS_FILE"]).touch()
+        items[:] = items[int(os.environ["TEST_SHARD_INDEX"])::shards]
 
 
 @pytest.fixture
