@@ -85,6 +85,15 @@ def wait_for(what, condition, seconds=300, pause=0.1):
     return processes.wait_until(f"timed out waiting for {what}", [], seconds, lambda: condition() or None, pause)
 
 
+def finalize_upgrade(dfsadmin):
+    """Returns the Result of `dfsadmin("-finalizeUpgrade")`, which is repeated only while a new leader waits for heartbeats."""
+    def attempt():
+        result = dfsadmin("-finalizeUpgrade")
+        return None if not result.ok and "may not have heard" in result.text else result
+
+    return wait_for("the leader to hear from the data servers", attempt, 60)
+
+
 @contextlib.contextmanager
 def locked(name):
     """Waits until no other test of this user is in a block with the same name."""

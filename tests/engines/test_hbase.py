@@ -16,7 +16,7 @@ from subprocess import PIPE
 
 import pytest
 from engines import HERE, write_site
-from harness import DFSADMIN, SUPERUSER, free_port, spawn, wait_for
+from harness import DFSADMIN, SUPERUSER, finalize_upgrade, free_port, spawn
 
 NETTY = "-Dorg.apache.hbase.thirdparty.io.netty.tryReflectionSetAccessible=true"
 
@@ -184,7 +184,7 @@ def test_rolling_restart(check, site, cluster, programs, ask):
             cluster.terminate(server.stem)
             cluster("start")
             ask("more")
-        wait_for(f"{name}: the finalization", lambda: dfsadmin("-finalizeUpgrade").ok, 60)
+        check.succeeds(f"{name}: the finalization", finalize_upgrade(dfsadmin))
         ask("more")
         rows = ask("stop")
         check.that(f"{name}: the RegionServer goes on", not site.lines("regionserver", "ABORTING"))

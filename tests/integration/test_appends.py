@@ -10,7 +10,7 @@ from pathlib import Path
 from subprocess import PIPE
 
 import pytest
-from harness import DFSADMIN, Client, random_file, spawn, wait_for
+from harness import DFSADMIN, Client, finalize_upgrade, random_file, spawn, wait_for
 
 
 def flip_first_byte(path):
@@ -54,7 +54,7 @@ def log(check, option, programs, work, new_cluster):
             log.append(1)
         check.reads("before the upgrade is finalized", cluster.fs("-cat", "/log"), log.copy)
         client = Client(work / "client", cluster.masters)
-        wait_for("the finalization", lambda: client.run(DFSADMIN, "-finalizeUpgrade").ok, 60)
+        finalize_upgrade(lambda command: client.run(DFSADMIN, command)).must()
     return log
 
 

@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from harness import DFSADMIN, Client, random_file, run, wait_for
+from harness import DFSADMIN, Client, finalize_upgrade, random_file, run, wait_for
 
 MASTERS, DATA_SERVERS = ["master-1", "master-2", "master-3"], ["data-1", "data-2"]
 
@@ -73,9 +73,9 @@ def test_older_release(check, old, programs, work, new_cluster, backend):
         check.prints("an old leader blocks the finalization", "The leader runs an older version", dfsadmin("-finalizeUpgrade"))
         switch(DATA_SERVERS, old)
     switch(MASTERS, programs)
-    check.prints("an old data server blocks the finalization", "runs an older version", dfsadmin("-finalizeUpgrade"))
+    check.prints("an old data server blocks the finalization", "runs an older version", finalize_upgrade(dfsadmin))
     switch(DATA_SERVERS, programs)
-    wait_for("the finalization", lambda: dfsadmin("-finalizeUpgrade").ok, 60)
+    check.succeeds("the finalization", finalize_upgrade(dfsadmin))
     use("after the finalization")
     query = dfsadmin("-upgrade", "query")
     check.that("every master knows it", query.out.count("Upgrade finalized") == len(MASTERS), query)
