@@ -40,7 +40,7 @@ bool MasterState::HasCapture(const OpenBlock& replica, const ns::Capture& captur
   // A later stamp of an earlier cluster may follow a truncation.
   const bool same_writer =
       stamp == first ||
-      (stamp > first && Owns(stamp) && (capture.last_stamp == 0 || stamp <= capture.last_stamp));
+      (stamp > first && Knows(stamp) && (capture.last_stamp == 0 || stamp <= capture.last_stamp));
   return same_writer && replica.bytes >= capture.block.bytes &&
          replica.prefix.bytes <= capture.stored_bytes;
 }

@@ -51,6 +51,9 @@ struct MasterState {
   bool acts() const;
   // Returns whether this cluster allocated the stamp, possibly after this response.
   bool Owns(uint64_t stamp) const;
+  // Returns whether the masters also know what was done under that stamp. A clone, an unfinished
+  // recovery and a rolled-back cluster have the identity of a history that went on without them.
+  bool Knows(uint64_t stamp) const { return acts() && Owns(stamp); }
   // Returns whether the mirror has not recorded the replica's block yet. A cluster that is
   // recovered from the mirror would not look for the block's object, so the replica must stay for
   // lost+found.

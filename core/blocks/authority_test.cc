@@ -45,6 +45,18 @@ TEST_F(AuthorityTest, HistoryExpiresOnlyInALiveState) {
   }
 }
 
+TEST_F(AuthorityTest, APastStateTakesNoLaterReplicaForACapture) {
+  using enum ns::ClusterMode::Kind;
+  ns::Capture capture;
+  capture.block.generation_stamp = kOwn;
+  for (const auto kind : {kLive, kSafeMode, kSuperseded, kPast}) {
+    master_state_.cluster_mode.kind = kind;
+    EXPECT_TRUE(master_state_.HasCapture({.generation_stamp = kOwn}, capture));
+    EXPECT_EQ(master_state_.HasCapture({.generation_stamp = kOwn + 1}, capture),
+              kind == kLive || kind == kSafeMode);
+  }
+}
+
 TEST_F(AuthorityTest, AGuestDeletesOnlyItsOwnObjects) {
   for (const uint64_t stamp : {kOwn, kOlder, kOwn - kSkip, kOwn + kSkip}) {
     EXPECT_TRUE(As(StoreRole::kOwner).MayDeleteGarbage(stamp));

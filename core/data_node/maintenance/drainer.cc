@@ -254,7 +254,7 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
       stamp >= known.block.generation_stamp)
     return absl::UnavailableError("its bytes are being stored for a snapshot");
-  if (!needed && master_state.Owns(stamp) && stamp > known.forced_stamp) {
+  if (!needed && master_state.Knows(stamp) && stamp > known.forced_stamp) {
     return master_state.MirrorLacks(stamp)
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
                : absl::OkStatus();

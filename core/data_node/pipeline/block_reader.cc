@@ -31,7 +31,7 @@ absl::StatusOr<std::optional<Replica>> FindCurrent(const Context& context, ns::B
 // recovery can tell whether those bytes belong to the block.
 absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_t replica_stamp,
                               uint64_t block_stamp) {
-  if (replica_stamp == block_stamp || context.masters->last_master_state().Owns(replica_stamp))
+  if (replica_stamp == block_stamp || context.masters->last_master_state().Knows(replica_stamp))
     return absl::OkStatus();
   return absl::UnavailableError(Concat(
       "Block ", block,
