@@ -159,6 +159,11 @@ class MirrorRun {
       history.CutAfter(kept == 0 ? 0 : history.entries()[kept - 1].row.last);
       history.Reseed(dice->Between(0, UINT64_MAX));
       for (uint64_t i = dice->Between(0, 4); i > 0; --i) history.Grow(30);
+      // By chance it has made the same changes, so it is as good as the owner.
+      const auto& own = history.entries();
+      const auto same = [](const auto& a, const auto& b) { return a.bytes == b.bytes; };
+      const auto differs = std::ranges::mismatch(own, owner->history().entries(), same).in1;
+      if (static_cast<size_t>(differs - own.begin()) >= mirrored) return;
     } else if (dice->Percent(50)) {
       writer.backfill = {history.BeginBackfill(), "nobody"};
     }
