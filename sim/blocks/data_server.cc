@@ -411,8 +411,9 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
     Trouble(delay);
     Sleep(delay);
   }
-  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer,
-                       masters()->Ask([&](auto& manager) { return manager.PlanCall(request); }));
+  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, masters()->AskBriefly([&](auto& manager) {
+    return manager.PlanCall(request);
+  }));
   if (answer.reply.code != ns::Code::kOk)
     return absl::FailedPreconditionError("the masters refuse");
   blocks::MasterResponse response = answer.manager->Respond(request, answer.reply, Now());

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ostream>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -48,6 +49,11 @@ std::string Encode(const Record& record) {
   out.U64(result.acknowledged);
   out.U64(result.fingerprint);
   out.U64(record.run_micros);
+  out.U64(result.probes.overlaps().size());
+  for (const auto& [procedure, fault] : result.probes.overlaps()) {
+    out.Bytes(procedure);
+    out.Bytes(fault);
+  }
   for (const std::string& pair : result.probes.pairs()) out.Bytes(pair);
   return bytes;
 }
@@ -64,8 +70,23 @@ Record DecodeRecord(const std::string& bytes) {
   result.acknowledged = in.U64();
   result.fingerprint = in.U64();
   record.run_micros = in.U64();
+  for (uint64_t left = in.U64(); left > 0 && in.ok(); --left) {
+    const std::string procedure(in.Bytes());
+    result.probes.HitOverlap({procedure, std::string(in.Bytes())});
+  }
   while (in.ok() && !in.rest().empty()) result.probes.HitPair(std::string(in.Bytes()));
   return record;
+}
+
+void ReportOverlaps(const std::set<Probes::Overlap>& overlaps, std::ostream& out) {
+  if (overlaps.empty()) return;
+  std::set<std::string> procedures, faults;
+  for (const auto& [procedure, fault] : overlaps) {
+    procedures.insert(procedure);
+    faults.insert(fault);
+  }
+  out << absl::StreamFormat("%14d  different pairs of a procedure and a fault, of %d x %d\n",
+                            overlaps.size(), procedures.size(), faults.size());
 }
 
 bool MustReach(const RunOptions& run, Probe probe) {
@@ -196,6 +217,7 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
   if (const size_t pairs = result.probes.pairs().size(); pairs > 0) {
     out << absl::StreamFormat("%14d  different pairs of consecutive procedures\n", pairs);
   }
+  ReportOverlaps(result.probes.overlaps(), out);
   const double run_seconds = static_cast<double>(result.run_micros) / 1e6;
   out << absl::StreamFormat(
       "\n%d runs, %d virtual seconds, %d operations acknowledged, %d events; %.1f s on the clock\n",

@@ -143,12 +143,11 @@ void FitToPipeline(Random& random, RunConfig& config) {
   config.blocks.outage_slot = kSecond / 4;
 }
 
-// The operator's record knows the outcome of every call, so only its power cuts may do damage.
+// The users' record does not know yet which bytes a faulty staging disk may cost.
 void FitToOperator(RunConfig& config) {
-  FaultSet others = FaultSet::All();
-  others.Remove(FaultKind::kDiskTorn);
-  others.Remove(FaultKind::kStateLoss);
-  config.faults = config.faults.Without(others);
+  for (const FaultKind fault :
+       {FaultKind::kDataDiskError, FaultKind::kDataDiskRot, FaultKind::kStoreUnfit})
+    config.faults.Remove(fault);
 }
 
 constexpr std::array kFocuses = {

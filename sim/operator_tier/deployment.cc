@@ -1,7 +1,9 @@
 #include "sim/operator_tier/deployment.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 
 #include "core/base/check.h"
@@ -10,10 +12,22 @@
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
+namespace {
 
-Deployment::Deployment(World* world, Probes* probes, uint64_t number, uint64_t masters,
-                       PlantedBugs bugs)
-    : world_(world), probes_(probes), number_(number), bugs_(bugs) {
+// No data server is away for so long, so no forced recovery may drop its synced bytes.
+constexpr Duration kGoneTimeout =
+    FaultPeriods::kLongestPeriod + FaultPeriods::kLongestFault + 5 * kSecond;
+
+}  // namespace
+
+Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
+                       uint64_t masters, PlantedBugs bugs)
+    : world_(world),
+      probes_(probes),
+      faults_(faults),
+      number_(number),
+      bugs_(bugs),
+      network_(world, probes, {.generation = number}, this) {
   options_.generation = options_.disk.generation = number;
   node::Config& config = options_.config;
   config.bugs = bugs;
@@ -40,12 +54,12 @@ void Deployment::AddMachine() {
 
 void Deployment::Grow() {
   raft::ChangeRequest request{.initial_addresses = {Cluster::AddressOf(NodeId(1))}};
-  while (masters_.size() < 3) {
-    AddMachine();
-    request.add.push_back(Cluster::AddressOf(masters_.back()->id()));
+  while (masters_.size() < 3) AddMachine();
+  for (const NodeId node : {NodeId(2), NodeId(3)}) {
+    request.add.push_back(Cluster::AddressOf(node));
+    StartIfDown(node);
   }
-  Start();
-  masters_.front()->Take(node::ChangeMasters{node::CallHandle(), request});
+  AwaitLeader().Take(node::ChangeMasters{node::CallHandle(), request});
 }
 
 WallMillis Deployment::TrueTime(const World& world) {
@@ -59,28 +73,68 @@ void Deployment::Configure(const node::MirrorConfig& mirror, MirrorService* serv
 }
 
 void Deployment::Start() {
-  for (const auto& master : masters_) {
-    if (master->running()) continue;
-    managers_[master->id()] = std::make_shared<blocks::BlockManager>(blocks::BlockManager::Options{
-        .recovery = {3 * kSecond, 8 * kSecond, 12 * kSecond}, .gc_delay = kSecond, .bugs = bugs_});
-    master->Start();
-  }
+  for (const auto& master : masters_) StartIfDown(master->id());
+}
+
+void Deployment::StartIfDown(NodeId node) {
+  if (process(node).running()) return;
+  managers_[node] = std::make_shared<blocks::BlockManager>(blocks::BlockManager::Options{
+      .recovery = {3 * kSecond, 8 * kSecond, kGoneTimeout}, .gc_delay = kSecond, .bugs = bugs_});
+  process(node).Start();
 }
 
 void Deployment::CutPower() {
-  for (const auto& master : masters_) master->Kill();
+  ++power_cuts_;
+  serving_term_ = {};
+  for (const auto& master : masters_) {
+    master->Kill();
+    network_.CloseAll(master->id());
+  }
+  network_.LoseAll();
   for (auto& [call, answer] : std::exchange(calls_, {})) std::move(answer)(nullptr);
+}
+
+void Deployment::Crash(NodeId node, Duration down) {
+  process(node).Kill();
+  network_.CloseAll(node);
+  world_->After(down, [this, node, cuts = power_cuts_] {
+    if (cuts == power_cuts_) StartIfDown(node);
+  });
 }
 
 Process* Deployment::leader() const {
   for (const auto& master : masters_) {
-    if (master->running() && master->status().serving) return master.get();
+    if (master->running() && master->status().serving &&
+        master->status().raft.term >= serving_term_)
+      return master.get();
   }
   return nullptr;
 }
 
+Process& Deployment::AwaitLeader() const {
+  faults_->Await("a leader", [this] { return leader() != nullptr; });
+  return *leader();
+}
+
+ns::CallId Deployment::NextCallId() {
+  return {absl::StrFormat("deployment-%05d", number_), ++last_call_};
+}
+
 absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
-  const ns::CallId id{absl::StrFormat("deployment-%05d", number_), ++last_call_};
+  const ns::CallId id = NextCallId();
+  absl::StatusOr<Answer> answer;
+  faults_->Retry([&] {
+    answer = Submit(plan, id);
+    return !absl::IsUnavailable(answer.status());
+  });
+  return answer;
+}
+
+absl::StatusOr<MasterGroup::Answer> Deployment::AskBriefly(Planner plan) {
+  return Submit(plan, NextCallId());
+}
+
+absl::StatusOr<MasterGroup::Answer> Deployment::Submit(Planner plan, const ns::CallId& id) {
   for (int attempt = 0; attempt < 20; ++attempt) {
     Sleep(attempt == 0 ? kMillisecond : 200 * kMillisecond);
     Process* const master = leader();
@@ -105,7 +159,7 @@ absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
 
 void Deployment::Heartbeat(const blocks::DataServerInfo& server) {
   for (const auto& master : masters_) {
-    if (!master->running()) continue;
+    if (!master->running() || master->paused()) continue;
     blocks::BlockManager& manager = *managers_.at(master->id());
     (void)manager.OnHeartbeat(server, world_->now());
     manager.servers().Expire(world_->now());
@@ -123,22 +177,38 @@ void Deployment::Leave(const std::string& server) {
 
 ns::Reply Deployment::Query(ns::Query query) const {
   ns::Reply reply;
-  CHECK(state().Read(leader()->node().rows(), {1, Superuser(), std::move(query)}, &reply).ok());
+  const node::Node& node = AwaitLeader().node();
+  CHECK(node.state()->Read(node.rows(), {1, Superuser(), std::move(query)}, &reply).ok());
   return reply;
 }
 
+node::PeerHello Deployment::Hello(NodeId from, NodeId to, node::Lane lane) const {
+  node::PeerHello hello;
+  hello.from = from;
+  hello.to = to;
+  hello.lane = lane;
+  if (process(from).running()) {
+    hello.incarnation = process(from).status().incarnation;
+    hello.cluster = process(from).status().raft.membership.cluster;
+  }
+  return hello;
+}
+
+void Deployment::Deliver(NodeId to, node::PeerPayload payload) {
+  process(to).Take(std::move(payload));
+}
+
 void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
-  world_->After(200, [this, from, payload = std::move(payload)] {
-    masters_[payload.to.value - 1]->Take(node::PeerPayload{from, payload.payload});
-  });
+  network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
 
 void Deployment::Stepped(NodeId node, const Master& master, const node::Output& /*output*/) {
+  if (master.status().serving) serving_term_ = std::max(serving_term_, master.status().raft.term);
   managers_.at(node)->Follow(master.current()->state(), world_->now());
 }
 
 void Deployment::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
-  Process* const master = masters_[node.value - 1].get();
+  Process* const master = &process(node);
   const auto caller = [this, master, run] {
     using enum Tablestore::Caller;
     if (!master->running() || master->run() != run) return kDead;
@@ -157,6 +227,8 @@ void Deployment::Answered(NodeId /*node*/, uint64_t /*run*/, node::ClientReply r
 }
 
 void Deployment::Died(NodeId node, Death death) {
+  if (death.injected || absl::StrContains(death.status.message(), kStateError))
+    return Crash(node, kSecond);
   Violate("stopped", Concat(MasterName(number_, node), ": ", MessageOf(death.status)));
 }
 

@@ -11,6 +11,8 @@
 #include "sim/blocks/master_group.h"
 #include "sim/cluster/process.h"
 #include "sim/mirror_store/mirror_service.h"
+#include "sim/network/network.h"
+#include "sim/operator_tier/fault_periods.h"
 #include "sim/world/threads.h"
 
 namespace jfs::sim {
@@ -18,10 +20,11 @@ namespace jfs::sim {
 // The masters of one cluster, as an operator installs them: each is a node::Node with its log and
 // state on simulated disks. Unlike a Cluster it has no oracles, so it can begin with any state, and
 // any number of them can run at once. It must outlive the events of its world.
-class Deployment final : public MasterGroup, private ProcessHost {
+class Deployment final : public MasterGroup, private ProcessHost, private NetworkHost {
  public:
   // `number` is unique in the run. The masters do not run yet.
-  Deployment(World* world, Probes* probes, uint64_t number, uint64_t masters, PlantedBugs bugs);
+  Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
+             uint64_t masters, PlantedBugs bugs);
 
   // Returns the true time, which all clocks show until they are stepped.
   static WallMillis TrueTime(const World& world);
@@ -31,7 +34,9 @@ class Deployment final : public MasterGroup, private ProcessHost {
   // Starts the masters that do not run.
   void Start() override;
   void CutPower();
-  // Starts two more masters, and asks the sole one to add them.
+  // The master starts again after `down`, unless the power has been cut.
+  void Crash(NodeId node, Duration down);
+  // Starts two more masters, and asks the sole one to add them. It can be repeated.
   void Grow();
   bool grown() const { return masters_.size() > options_.config.raft.initial_members.size(); }
   // While the link is down, no request reaches the mirror.
@@ -39,19 +44,37 @@ class Deployment final : public MasterGroup, private ProcessHost {
 
   // Returns the master that serves clients, or null.
   Process* leader() const;
+  // Waits for it, and throws a Violation if none comes.
+  Process& AwaitLeader() const;
+  uint64_t number() const { return number_; }
+  Network& network() { return network_; }
   const std::vector<std::unique_ptr<Process>>& masters() const { return masters_; }
 
+  // Like Hadoop's client, it repeats a call with the same id until the faults are over.
   absl::StatusOr<Answer> Ask(Planner plan) override;
+  absl::StatusOr<Answer> AskBriefly(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
   void Leave(const std::string& server) override;
   void Watch(Watcher /*watcher*/) override {}
-  // These REQUIRE a leader.
-  const ns::Namespace& state() const override { return *leader()->node().state(); }
-  const kv::MemoryStore::Map& rows() const override { return leader()->state().store().contents(); }
+  // These wait for a leader.
+  const ns::Namespace& state() const override { return *AwaitLeader().node().state(); }
+  const kv::MemoryStore::Map& rows() const override {
+    return AwaitLeader().state().store().contents();
+  }
   ns::Reply Query(ns::Query query) const override;
 
  private:
   void AddMachine();
+  void StartIfDown(NodeId node);
+  Process& process(NodeId node) const { return *masters_[node.value - 1]; }
+  ns::CallId NextCallId();
+  // Tries for some seconds.
+  absl::StatusOr<Answer> Submit(Planner plan, const ns::CallId& id);
+
+  bool Listening(NodeId node) const override { return process(node).running(); }
+  node::PeerHello Hello(NodeId from, NodeId to, node::Lane lane) const override;
+  void Deliver(NodeId to, node::PeerPayload payload) override;
+
   void SendToPeer(NodeId from, node::SendPayload payload) override;
   void Stepped(NodeId node, const Master& master, const node::Output& output) override;
   void CallMirror(NodeId node, uint64_t run, node::CallMirror call) override;
@@ -61,8 +84,12 @@ class Deployment final : public MasterGroup, private ProcessHost {
 
   World* const world_;
   Probes* const probes_;
+  const FaultPeriods* const faults_;
   const uint64_t number_;
   const PlantedBugs bugs_;
+  Network network_;
+  uint64_t power_cuts_ = 0;
+  raft::Term serving_term_;  // the highest in which a master has served since the last power cut
   ProcessOptions options_;
   std::vector<std::unique_ptr<Process>> masters_;
   std::map<NodeId, std::shared_ptr<blocks::BlockManager>> managers_;

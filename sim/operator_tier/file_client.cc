@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/block_manager/file_locator.h"
 #include "core/data_node/pipeline/block_reader.h"
@@ -17,6 +18,10 @@ constexpr Duration kFileTimeout = 20 * kSecond;
 constexpr uint64_t kFileBlockBytes = 1 << 20;
 
 }  // namespace
+
+void FileClient::Trace(const std::string& call) const {
+  site_->world->Trace("cli", call, Timeline::Kind::kCall);
+}
 
 absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
   JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
@@ -90,14 +95,20 @@ absl::Status FileClient::Send(const std::string& bytes, Output* out) {
 }
 
 absl::Status FileClient::Sync(const std::string& path, const std::string& bytes) {
+  Trace(Concat("sync ", bytes.size(), " bytes to ", path));
   if (!Writes(path)) {
     JFS_ASSIGN_OR_RETURN(Output opened, Append(path));
     streams_.emplace(path, std::move(opened));
   }
-  return Send(bytes, &streams_.at(path));
+  Output& out = streams_.at(path);
+  absl::Status sent = Send(bytes, &out);
+  out.acknowledged = site_->world->now();
+  if (!sent.ok()) streams_.erase(path);
+  return sent;
 }
 
 absl::Status FileClient::Close(const std::string& path) {
+  Trace((Writes(path) ? "close " : "recover ") + path);
   MasterGroup& masters = *site_->masters;
   if (const auto stream = streams_.extract(path)) {
     Output& out = stream.mapped();
@@ -121,11 +132,13 @@ absl::Status FileClient::AwaitClosed(const std::string& path) const {
 }
 
 absl::Status FileClient::Truncate(const std::string& path, uint64_t length) {
+  Trace(Concat("truncate ", path, " to ", length));
   JFS_RETURN_IF_ERROR(site_->masters->Do<ns::Truth>(ns::Truncate{path, length, name_}).status());
   return AwaitClosed(path);
 }
 
 absl::Status FileClient::ConcatToNew(const std::string& source, const std::string& target) {
+  Trace(Concat("concat ", source, " to ", target));
   MasterGroup& masters = *site_->masters;
   JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
                        masters.Do<ns::FileStatus>(ns::Create{
@@ -135,11 +148,13 @@ absl::Status FileClient::ConcatToNew(const std::string& source, const std::strin
 }
 
 absl::Status FileClient::Delete(const std::string& path) {
+  Trace("delete " + path);
   streams_.erase(path);
   return site_->masters->Do<ns::Truth>(ns::Delete{path}).status();
 }
 
 absl::StatusOr<std::string> FileClient::Read(const std::string& path) const {
+  Trace("read " + path);
   const auto answer =
       site_->masters->Ask([&](auto&) { return MasterGroup::Plan(ns::GetBlockLocations{path}); });
   if (answer.ok() && answer->reply.code == ns::Code::kFileNotFound) {
@@ -164,6 +179,7 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path) const {
 }
 
 absl::Status FileClient::CreateSnapshot(const std::string& name) {
+  Trace("create snapshot " + name);
   MasterGroup& masters = *site_->masters;
   for (const auto& [path, out] : streams_)
     JFS_RETURN_IF_ERROR(masters.Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
@@ -172,6 +188,7 @@ absl::Status FileClient::CreateSnapshot(const std::string& name) {
 }
 
 absl::Status FileClient::DeleteSnapshot(const std::string& name) {
+  Trace("delete snapshot " + name);
   return site_->masters->Do(ns::DeleteSnapshot{"/", name}).status();
 }
 

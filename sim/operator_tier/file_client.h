@@ -20,6 +20,7 @@ class FileClient {
   FileClient(const Site* site, std::string name) : site_(site), name_(std::move(name)) {}
 
   // Appends bytes and syncs them. It opens or creates the file if necessary, and leaves it open.
+  // After an error it no longer writes the file, which may have any prefix of the bytes.
   absl::Status Sync(const std::string& path, const std::string& bytes);
   // Recovers the lease if this client does not write the file.
   absl::Status Close(const std::string& path);
@@ -35,6 +36,8 @@ class FileClient {
   // NotFound if there is no such file.
   absl::StatusOr<std::string> Read(const std::string& path) const;
   bool Writes(const std::string& path) const { return streams_.contains(path); }
+  // Returns when the file's pipeline was last seen to work. REQUIRES: Writes(path).
+  Micros LastAcknowledged(const std::string& path) const { return streams_.at(path).acknowledged; }
 
  private:
   struct Output {
@@ -42,8 +45,10 @@ class FileClient {
     ns::Block block;
     std::unique_ptr<Pipe> pipe;
     int64_t sequence = 0;
+    Micros acknowledged = {};
   };
 
+  void Trace(const std::string& call) const;
   absl::StatusOr<Output> Create(const std::string& path);
   absl::StatusOr<Output> Append(const std::string& path);
   absl::Status Connect(const MasterGroup::Answer& opened, uint64_t new_stamp, Output* out) const;

@@ -47,8 +47,9 @@ class Operator {
         kind_(dice_.Percent(60)   ? Kind::kBucket
               : dice_.Percent(70) ? Kind::kTablestore
                                   : Kind::kNone),
-        book_(world, probes, &dice_, kind_, bugs, store),
-        users_(&dice_) {}
+        faults_(world, probes),
+        book_(world, probes, &faults_, &dice_, kind_, bugs, store),
+        users_(&dice_, &faults_) {}
 
   void Run();
   const std::string& history() const { return history_; }
@@ -64,6 +65,8 @@ class Operator {
   std::vector<Procedure> ListProcedures() const;
   std::vector<WayBack> ListWaysBack(bool backups) const;
   WayBack ChooseWayBack(bool backup);
+  // The users work, and the operator performs one procedure.
+  void Step(uint64_t number);
   void Begin(const char* procedure);
   void WorkAndNoteMoment();
   // Returns how many of a block's first bytes the store has, in any extents.
@@ -74,8 +77,11 @@ class Operator {
   void CheckSpaceReturns();
 
   // Parts of procedures.
+  // Creates a file beside the users' record, whose synced contents are its path.
+  void OpenFile(FileClient* writer, const std::string& path) const;
   void LoseMasters();
   void Promote(Deployment* masters);
+  void PromotePrepared(Deployment* masters);
   void ClaimAndBackfill();
   // Draws whether the operator makes this mistake.
   bool Slips(const char* mistake);
@@ -118,6 +124,7 @@ class Operator {
   Probes* const probes_;
   Dice dice_, slips_;
   const Kind kind_;
+  FaultPeriods faults_;
   Runbook book_;
   Users users_;
   Runbook::Mirror* mirror_ = nullptr;
@@ -171,22 +178,47 @@ void Operator::Run() {
   rack_ = book_.AddRack(production_);
   users_.ConnectTo(rack_->site());
   users_.Put(kHeirloom);
-  for (uint64_t left = dice_.Between(2, 10); left > 0; --left) {
-    WorkAndNoteMoment();
-    if (dice_.Percent(50)) WorkAndNoteMoment();
-    std::vector<Procedure> procedures = ListProcedures();
-    std::erase_if(procedures, [](const Procedure& one) { return !one.possible; });
-    const Procedure& next = procedures[dice_.Between(0, procedures.size() - 1)];
-    Begin(next.name);
-    (this->*next.perform)();
-    users_.Verify();
+  Director& director = world_->director();
+  director.BeginPhase(RunPhase::kFaults);
+  if (const Schedule* const planned = director.planned()) {
+    for (const Incident& step : planned->incidents) {
+      if (step.fault.has_value()) continue;
+      const Micros due = director.phase_began() + step.at;
+      if (world_->now() < due) Sleep(due - world_->now());
+      Step(step.number);
+    }
+  } else {
+    for (uint64_t step = 1, steps = dice_.Between(2, 10); step <= steps; ++step) Step(step);
   }
   users_.CloseAll();
   CheckSpaceReturns();
 }
 
+// Its decisions depend on its number, so they stay when the shrinker drops other steps.
+void Operator::Step(uint64_t number) {
+  world_->director().RecordCall(/*client=*/0, number);
+  dice_ = Dice(world_, DecisionKey::Of(6000, number));
+  slips_ = Dice(world_, DecisionKey::Of(6001, number));
+  Dice choice(world_, DecisionKey::Of(6002, number));
+  faults_.SetProcedure("work");
+  if (choice.Percent(60)) faults_.Schedule(Dice(world_, choice.Next()));
+  WorkAndNoteMoment();
+  if (choice.Percent(50)) WorkAndNoteMoment();
+  const std::vector<Procedure> procedures = ListProcedures();
+  const Procedure* next = nullptr;
+  do {
+    next = &procedures[choice.Between(0, procedures.size() - 1)];
+  } while (!next->possible);
+  dice_ = Dice(world_, DecisionKey::Of(6003, number));
+  Begin(next->name);
+  (this->*next->perform)();
+  faults_.SetProcedure("work");
+  users_.Verify();
+}
+
 void Operator::Begin(const char* procedure) {
   world_->Trace("!op", procedure);
+  faults_.SetProcedure(procedure);
   history_ += Concat(", ", procedure);
   if (!last_procedure_.empty()) probes_->HitPair(Concat(last_procedure_, ", ", procedure));
   last_procedure_ = procedure;
@@ -286,8 +318,13 @@ bool Operator::Slips(const char* mistake) {
   return true;
 }
 
+void Operator::OpenFile(FileClient* writer, const std::string& path) const {
+  if (!faults_.Retry([&] { return writer->Delete(path).ok() && writer->Sync(path, path).ok(); }))
+    Violate("files", "cannot write " + path);
+}
+
 void Operator::LoseMasters() {
-  if (world_->now() < marker_posted_) Sleep(marker_posted_ - world_->now());
+  if (world_->now() < marker_posted_) faults_.SleepUndisturbed(marker_posted_ - world_->now());
   production_->CutPower();
   users_.ConnectTo(rack_->site());
   replaced_.push_back(production_);
@@ -400,12 +437,17 @@ void Operator::RecoverByCommand(const mirror::RecoveryTarget& target) {
   history_ += " by command";
   // The first attempt may be given up. Another may fail while a dead leader has a lock.
   if (dice_.Percent(20)) book_.Prepare(mirror_, {});
-  Deployment* masters = book_.Prepare(mirror_, target);
-  if (masters == nullptr) {
+  Deployment* masters = nullptr;
+  const auto prepare = [&] { return (masters = book_.Prepare(mirror_, target)) != nullptr; };
+  if (!faults_.Retry(prepare)) {
     Sleep(60 * kSecond);
-    masters = book_.Prepare(mirror_, target);
+    faults_.Retry(prepare);
   }
   if (masters == nullptr) Violate("procedure", "nameraft recover fails");
+  PromotePrepared(masters);
+}
+
+void Operator::PromotePrepared(Deployment* masters) {
   production_ = masters;
   rack_->ConnectTo(masters);
   book_.EnableWrites(masters, mirror_);
@@ -413,8 +455,13 @@ void Operator::RecoverByCommand(const mirror::RecoveryTarget& target) {
 }
 
 void Operator::RecoverByMistake() {
-  if (book_.Prepare(mirror_, {}) != nullptr)
-    Violate("seal", "a running cluster has lost its mirror");
+  const Micros began = world_->now();
+  Deployment* const masters = book_.Prepare(mirror_, {});
+  if (masters == nullptr) return;
+  if (!faults_.Excuses(began)) Violate("seal", "a running cluster has lost its mirror");
+  // Production was silent for the whole quiet time, so the mistake has become a real recovery.
+  LoseMasters();
+  PromotePrepared(masters);
 }
 
 void Operator::RecoverWithLag() {
@@ -427,7 +474,7 @@ void Operator::RecoverWithLag() {
   const std::string unmirrored = users_.files().at("/unmirrored").synced;
   Sleep(dice_.Between(0, kCleanupTime));
   Recover();
-  Sleep(2 * kCleanupTime);
+  faults_.SleepUndisturbed(2 * kCleanupTime);
   if (!rack_->Has(unmirrored))
     Violate("open-files", "a synced file that the mirror lacks is not in lost+found");
   users_.GoBackTo(mirrored, /*keeps_synced=*/true);
@@ -448,8 +495,7 @@ void Operator::GoBack() {
   const WayBack moment = ChooseWayBack(/*backup=*/false);
   FileClient survivor(&rack_->site(), "survivor");
   const std::string path = Concat("/survivor-", world_->now().value);
-  if (Slips(" under a writer") && !survivor.Sync(path, "before").ok())
-    Violate("files", "cannot write " + path);
+  if (Slips(" under a writer")) OpenFile(&survivor, path);
   LoseMasters();
   RecoverTo(moment);
   users_.GoBackTo(moment.files, /*keeps_synced=*/true);
@@ -497,7 +543,7 @@ void Operator::Clone() {
 void Operator::DrillUnderWriter() {
   FileClient writer(&rack_->site(), "writer");
   const std::string path = Concat("/written-", world_->now().value);
-  if (!writer.Sync(path, path).ok()) Violate("files", "cannot write " + path);
+  OpenFile(&writer, path);
   Deployment* const drill = book_.Restore(book_.BackUp(production_), mirror_);
   users_.ConnectTo(rack_->site());
   book_.Connect(rack_, drill);
@@ -508,7 +554,9 @@ void Operator::DrillUnderWriter() {
   Sleep(kCleanupTime);
   drill->CutPower();
   book_.Connect(rack_, production_);
-  if (!writer.Close(path).ok() || writer.Read(path).value_or("") != path)
+  absl::StatusOr<std::string> read;
+  faults_.Retry([&] { return writer.Close(path).ok() && (read = writer.Read(path)).ok(); });
+  if (read.value_or("") != path)
     Violate("open-files", "a drill has taken the synced bytes of " + path);
 }
 
@@ -534,7 +582,7 @@ void Operator::MoveMirror() {
   std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
   Restart();
   book_.Backfill(production_, mirror_);
-  Sleep(kClusterMarkerTime);
+  faults_.SleepUndisturbed(kClusterMarkerTime);
   if (dice_.Percent(50)) return;
   history_ += " and recover the former one";
   Deployment* const standby = book_.Load(former, {});
@@ -556,7 +604,7 @@ void Operator::Revive() {
   old->Start();
   Rack* const rack = book_.AddRack(old);
   (void)old->Do(ns::DisableMirror{});
-  Sleep(kCleanupTime);
+  faults_.SleepUndisturbed(kCleanupTime);
   if (old->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok()) {
     Violate("split-brain", "a cluster that was replaced acknowledges a write");
   }
@@ -568,7 +616,7 @@ void Operator::StepClock() {
   constexpr int64_t kYearMillis = int64_t{365} * 24 * 3600 * 1000;
   const int64_t size = dice_.Percent(50) ? kYearMillis : 200'000;
   const int64_t step = dice_.Percent(70) ? size : -size;
-  NodeClock& clock = production_->leader()->clock();
+  NodeClock& clock = production_->AwaitLeader().clock();
   clock_stepped_ = true;
   clock.StepWall(step);
   users_.Work();
@@ -577,13 +625,13 @@ void Operator::StepClock() {
 }
 
 void Operator::MistypeRetention() {
-  Process& master = *production_->masters()[production_->leader()->id().value % 3];
+  Process& master = *production_->masters()[production_->AwaitLeader().id().value % 3];
   node::MirrorConfig mistyped = mirror_->config;
   mistyped.upload_limits.bucket.retention = 0;
   master.Kill();
   master.Configure(mistyped);
   production_->Start();
-  book_.Await("-transferLeadership", [&] {
+  faults_.Await("-transferLeadership", [&] {
     Process* const leader = production_->leader();
     if (leader != nullptr) leader->Take(node::TransferLeadership{master.id()});
     return leader == &master;
@@ -595,9 +643,12 @@ void Operator::MistypeRetention() {
 void Operator::AddMasters() {
   production_->Grow();
   users_.Work();
-  book_.Await("-addMaster", [&] {
-    const raft::Membership& membership = production_->masters().front()->status().raft.membership;
-    return membership.voters().size() == 3 && !membership.configuration.changing();
+  faults_.Await("-addMaster", [&] {
+    const raft::Membership& membership = production_->AwaitLeader().status().raft.membership;
+    if (membership.configuration.changing()) return false;
+    if (membership.voters().size() == 3) return true;
+    production_->Grow();  // a crash has lost the request
+    return false;
   });
   book_.AwaitReady(production_);
 }
@@ -630,7 +681,7 @@ void Operator::RollDisksBack() {
   }
   Sleep(kCleanupTime);
   production_->SetMirrorLink(true);
-  Sleep(kCleanupTime);
+  faults_.SleepUndisturbed(kCleanupTime);
   if (production_->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok()) {
     Violate("split-brain", "a cluster that was rolled back acknowledges a write");
   }
@@ -659,7 +710,7 @@ void Operator::StartCopiedDisks() {
   (void)copy->Do(ns::HoldObjects{.id = ns::kAllHolds});
   (void)copy->Do(ns::Delete{kHeirloom});
   Rack* const rack = book_.AddRack(copy);
-  Sleep(kCleanupTime);
+  faults_.SleepUndisturbed(kCleanupTime);
   users_.Verify();
   if (copy->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok())
     Violate("split-brain", "a copy of the disks acknowledges a write");

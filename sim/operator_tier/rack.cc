@@ -6,7 +6,7 @@
 namespace jfs::sim {
 
 Rack::Rack(Site site, uint64_t number)
-    : unused_(site.world, site.probes, site.store, {}), site_(std::move(site)) {
+    : number_(number), unused_(site.world, site.probes, site.store, {}), site_(std::move(site)) {
   site_.oracle = &unused_;
   for (uint64_t i = 1; i <= 2; ++i) {
     servers_.push_back(std::make_unique<DataServer>(&site_, 10 * number + i));

@@ -24,11 +24,14 @@ class Rack {
   void ReplaceServers();
   void Halt();
 
+  uint64_t number() const { return number_; }
+  const std::vector<std::unique_ptr<DataServer>>& servers() const { return servers_; }
   const Site& site() const { return site_; }
   // Returns whether a file on a staging disk begins with these bytes, or has them `anywhere`.
   bool Has(const std::string& bytes, bool anywhere = false) const;
 
  private:
+  const uint64_t number_;
   ContentOracle unused_;  // it hears of no writer
   Site site_;
   std::vector<std::unique_ptr<DataServer>> servers_;

@@ -11,6 +11,7 @@
 #include "core/ns/rows/index_rows.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
+#include "sim/operator_tier/inject_faults.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -35,6 +36,7 @@ node::MirrorConfig ForLoading(node::MirrorConfig config, const mirror::RecoveryT
 }
 
 bool LoadHasFailed(const std::unique_ptr<Process>& master) {
+  if (!master->running()) return false;
   const std::optional<mirror::LoadStatus> load = master->node().mirror_status().load;
   return load.has_value() && load->phase == mirror::LoadPhase::kFailed;
 }
@@ -70,20 +72,23 @@ void Backdate(const StateVersion& to, kv::StateStore* state) {
 
 }  // namespace
 
-Runbook::Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs,
-                 BlockStoreOptions::Kind store)
+Runbook::Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice* dice,
+                 MirrorKind kind, PlantedBugs bugs, BlockStoreOptions::Kind store)
     : world_(world),
       probes_(probes),
+      faults_(faults),
       dice_(dice),
       kind_(kind),
       bugs_(bugs),
-      store_(world, probes, {.kind = store}) {}
+      store_(world, probes, {.kind = store}) {
+  InjectFaultsEverySecond();
+}
 
-void Runbook::Await(const char* what, absl::FunctionRef<bool()> reached) const {
-  for (const Micros limit = world_->now() + 100 * kSecond; !reached(); Sleep(kSecond / 4)) {
-    if (world_->now() > limit)
-      Violate("procedure", Concat("the operator waits in vain for ", what));
-  }
+void Runbook::InjectFaultsEverySecond() {
+  world_->After(kSecond, [this] { InjectFaultsEverySecond(); });
+  if (!faults_->active()) return;
+  for (Deployment& masters : deployments_) InjectFaults(world_, &masters);
+  for (Rack& rack : racks_) InjectFaults(world_, &rack);
 }
 
 Runbook::Mirror* Runbook::AddMirror() {
@@ -105,7 +110,7 @@ Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
 }
 
 Deployment* Runbook::CopyMasters(const Deployment& original) {
-  Deployment& copy = deployments_.emplace_back(world_, probes_, deployments_.size(),
+  Deployment& copy = deployments_.emplace_back(world_, probes_, faults_, deployments_.size(),
                                                original.masters().size(), bugs_);
   for (const auto& master : original.masters()) {
     Process& image = *copy.masters()[master->id().value - 1];
@@ -140,7 +145,6 @@ void Runbook::Connect(Rack* rack, Deployment* masters) {
 }
 
 void Runbook::AwaitReady(Deployment* masters) const {
-  Await("a leader", [&] { return masters->leader() != nullptr; });
   for (const ns::VolumeInfo& volume : masters->state().volumes()) {
     if (volume.uri != store_.uri()) (void)masters->Do(ns::MoveVolume{volume.number, store_.uri()});
   }
@@ -148,7 +152,7 @@ void Runbook::AwaitReady(Deployment* masters) const {
 }
 
 Deployment* Runbook::AddMasters() {
-  return &deployments_.emplace_back(world_, probes_, deployments_.size(),
+  return &deployments_.emplace_back(world_, probes_, faults_, deployments_.size(),
                                     dice_->Percent(30) ? 3 : 1, bugs_);
 }
 
@@ -162,14 +166,14 @@ void Runbook::Restart(Deployment* masters, Mirror* mirror) const {
   masters->CutPower();
   masters->Configure(mirror->config, &mirror->service);
   masters->Start();
-  Await("a leader", [&] { return masters->Read<ns::Truth>(ns::GetSafeMode{}).ok(); });
+  faults_->Await("a leader", [&] { return masters->Read<ns::Truth>(ns::GetSafeMode{}).ok(); });
 }
 
 Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, bool clone) {
   Deployment* const masters = AddMasters();
   masters->Configure(ForLoading(mirror->config, target, clone), &mirror->service);
   masters->Start();
-  Await("state=FINISH", [&] {
+  faults_->Await("state=FINISH", [&] {
     return masters->leader() != nullptr || std::ranges::any_of(masters->masters(), LoadHasFailed);
   });
   if (masters->leader() != nullptr) return masters;
@@ -207,7 +211,8 @@ Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& targe
 
 void Runbook::EnableWrites(Deployment* masters, Mirror* mirror) const {
   Restart(masters, mirror);
-  Await("the first write", [&] { return masters->Do<ns::Truth>(ns::Mkdirs{"/claimed"}).ok(); });
+  faults_->Await("the first write",
+                 [&] { return masters->Do<ns::Truth>(ns::Mkdirs{"/claimed"}).ok(); });
   AwaitReady(masters);
 }
 
@@ -215,11 +220,11 @@ kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
   RunCommand(masters, ns::HoldObjects{dice_->Between(1, UINT32_MAX), 0, kBackupHold / kMillisecond},
              "-backup");
   kv::MemoryStore::Map rows = masters->rows();
-  Await("the hold in the store", [&, held = masters->state().position()] {
+  faults_->Await("the hold in the store", [&, held = masters->state().position()] {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
     return answer.ok() &&
            std::ranges::any_of(answer->manager->servers().live(), [&](const auto& server) {
-             return server.volumes.front().marker_position >= held;
+             return !server.volumes.empty() && server.volumes.front().marker_position >= held;
            });
   });
   return rows;
@@ -247,7 +252,7 @@ Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror)
 }
 
 void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
-  Process* const survivor = masters->leader();
+  Process* const survivor = &masters->AwaitLeader();
   masters->CutPower();
   for (const auto& master : masters->masters()) {
     if (master.get() != survivor) master->LoseDisks(DisksLost::kBoth);
@@ -258,7 +263,7 @@ void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
 }
 
 void Runbook::ClaimStore(Deployment* masters) const {
-  Await("-claimStore", [&] {
+  faults_->Await("-claimStore", [&] {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
     return answer.ok() && answer->manager->ClaimVolumes(world_->now()).value_or(false);
   });
@@ -274,7 +279,7 @@ void Runbook::Backfill(Deployment* masters, Mirror* mirror) const {
 }
 
 void Runbook::AwaitSynced(Deployment* masters) const {
-  Await("_synced=1", [&] {
+  faults_->Await("_synced=1", [&] {
     const Process* const leader = masters->leader();
     return leader != nullptr &&
            (kind_ == MirrorKind::kNone || leader->node().mirror_status().synced);

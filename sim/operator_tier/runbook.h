@@ -4,8 +4,6 @@
 #include <deque>
 #include <string>
 
-#include "absl/functional/function_ref.h"
-
 #include "sim/block_store/block_store.h"
 #include "sim/operator_tier/deployment.h"
 #include "sim/operator_tier/rack.h"
@@ -25,12 +23,11 @@ class Runbook {
     node::MirrorConfig config;  // of a cluster that keeps it
   };
 
-  Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs,
-          BlockStoreOptions::Kind store);
+  Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice* dice, MirrorKind kind,
+          PlantedBugs bugs, BlockStoreOptions::Kind store);
 
   BlockStore& store() { return store_; }
   const BlockStore& store() const { return store_; }
-  void Await(const char* what, absl::FunctionRef<bool()> reached) const;
 
   Mirror* AddMirror();
   // REQUIRES: it is in a bucket.
@@ -62,9 +59,11 @@ class Runbook {
 
  private:
   Deployment* AddMasters();
+  void InjectFaultsEverySecond();
 
   World* const world_;
   Probes* const probes_;
+  const FaultPeriods* const faults_;
   Dice* const dice_;
   const MirrorKind kind_;
   const PlantedBugs bugs_;

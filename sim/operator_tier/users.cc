@@ -17,7 +17,7 @@ void ExpectDone(const absl::Status& status, const char* verb, const std::string&
 }  // namespace
 
 Users Users::Fork() const {
-  Users fork(dice_);
+  Users fork(dice_, faults_);
   fork.files_ = files_;
   fork.versions_ = versions_;
   return fork;
@@ -53,7 +53,7 @@ void Users::Work() {
     if (dice_->Percent(25)) ChangeSnapshot();
     // The next snapshot continues what this one has stored of the file.
     if (client_->Writes(path) && files_[path].in_snapshot && dice_->Percent(40)) {
-      ExpectDone(client_->AwaitSnapshotsStored(), "store", "the snapshots");
+      ExpectDone(Retry([&] { return client_->AwaitSnapshotsStored(); }), "store", "the snapshots");
       Sync(path);
       ChangeSnapshot();
     }
@@ -61,7 +61,7 @@ void Users::Work() {
   }
   // Otherwise the next procedure may come before they are stored.
   if (dice_->Percent(50)) return;
-  ExpectDone(client_->AwaitSnapshotsStored(), "store", "the snapshots");
+  ExpectDone(Retry([&] { return client_->AwaitSnapshotsStored(); }), "store", "the snapshots");
   for (auto& [path, file] : files_) file.unstored = false;
 }
 
@@ -95,10 +95,31 @@ void Users::ChangeSnapshot() {
 }
 
 void Users::Sync(const std::string& path) {
-  const uint64_t salt = dice_->Between(0, UINT32_MAX);
-  const std::string bytes = BlockContent(salt, path, 0, dice_->Between(16, 1200));
-  ExpectDone(client_->Sync(path, bytes), "write", path);
-  versions_[path].push_back(files_[path].synced += bytes);
+  const auto attempt = [&] {
+    const uint64_t salt = dice_->Between(0, UINT32_MAX);
+    const std::string bytes = BlockContent(salt, path, 0, dice_->Between(16, 1200));
+    versions_[path].push_back(files_[path].synced + bytes);
+    absl::Status synced = client_->Sync(path, bytes);
+    if (synced.ok()) {
+      files_[path].synced += bytes;
+    } else {
+      ResolveWrite(path, bytes);
+    }
+    return synced;
+  };
+  ExpectDone(RetryWrite(path, attempt), "write", path);
+}
+
+void Users::ResolveWrite(const std::string& path, const std::string& bytes) {
+  FileRecord& file = files_[path];
+  // Nobody was promised any of it.
+  if (file.synced.empty()) return Delete(path);
+  ExpectDone(Retry([&] { return client_->Close(path); }), "recover", path);
+  const std::string read = ReadAtLeast(path, file.synced);
+  if (!(file.synced + bytes).starts_with(read))
+    Violate("open-files", path + " has other bytes than those of the failed write");
+  file.synced = read;
+  file.closed_bytes = read.size();
 }
 
 void Users::Close(const std::string& path) {
@@ -110,7 +131,7 @@ void Users::Close(const std::string& path) {
   if (!early.starts_with(file.synced) && !file.synced.starts_with(early)) {
     Violate("open-files", path + " shows other bytes before its lease is recovered");
   }
-  ExpectDone(client_->Close(path), "close", path);
+  ExpectDone(RetryWrite(path, [&] { return client_->Close(path); }), "close", path);
   if (recovers) {
     file.synced =
         ReadAtLeast(path, keeps_synced_ ? file.synced : file.synced.substr(0, file.closed_bytes));
@@ -149,8 +170,30 @@ void Users::DeleteAll() {
   }
 }
 
+absl::Status Users::Retry(absl::FunctionRef<absl::Status()> call) const {
+  absl::Status status;
+  faults_->Retry([&] {
+    status = call();
+    return status.ok() || absl::IsNotFound(status);
+  });
+  return status;
+}
+
+absl::Status Users::RetryWrite(const std::string& path,
+                               absl::FunctionRef<absl::Status()> call) const {
+  // A pipeline may have broken long ago, while it was idle.
+  const bool suspect = client_->Writes(path) && faults_->Excuses(client_->LastAcknowledged(path));
+  return suspect && call().ok() ? absl::OkStatus() : Retry(call);
+}
+
+absl::StatusOr<std::string> Users::Read(const std::string& path) const {
+  absl::StatusOr<std::string> read;
+  Retry([&] { return (read = client_->Read(path)).status(); }).IgnoreError();
+  return read;
+}
+
 std::string Users::ReadAtLeast(const std::string& path, const std::string& least) const {
-  const absl::StatusOr<std::string> read = client_->Read(path);
+  const absl::StatusOr<std::string> read = Read(path);
   ExpectDone(read.status(), "read the open file", path);
   const bool written = std::ranges::any_of(
       versions_.at(path), [&](const std::string& version) { return version.starts_with(*read); });
@@ -165,14 +208,18 @@ void Users::Verify() const {
   for (const auto& [path, unused] : versions_) {
     const auto file = files_.find(path);
     if (file != files_.end() && file->second.open()) continue;
-    const absl::StatusOr<std::string> read = client_->Read(path);
+    const absl::StatusOr<std::string> read = Read(path);
     if (file == files_.end()) {
       if (!absl::IsNotFound(read.status())) Violate("files", path + " should not exist");
       continue;
     }
     if (file->second.unstored && !read.ok()) continue;
     ExpectDone(read.status(), "read", path);
-    if (*read != file->second.synced) Violate("files", path + " has other contents");
+    const std::string& expected = file->second.synced;
+    if (*read == expected) continue;
+    Violate("files", Concat(path, " has ", read->size(), " bytes for ", expected.size(),
+                            ", and differs at offset ",
+                            std::ranges::mismatch(*read, expected).in1 - read->begin()));
   }
 }
 
@@ -180,8 +227,7 @@ void Users::VerifyReadOnly() const {
   Verify();
   for (const auto& [path, file] : files_) {
     // Its length was reported for a snapshot, and a clone has only the stored bytes.
-    if (file.open() && file.in_snapshot && absl::IsUnavailable(client_->Read(path).status()))
-      continue;
+    if (file.open() && file.in_snapshot && absl::IsUnavailable(Read(path).status())) continue;
     if (file.open()) ReadAtLeast(path, file.synced.substr(0, file.closed_bytes));
   }
 }

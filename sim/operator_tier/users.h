@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/operator_tier/fault_periods.h"
 #include "sim/operator_tier/file_client.h"
 #include "sim/world/dice.h"
 
@@ -22,10 +23,11 @@ struct FileRecord {
 using FileRecords = std::map<std::string, FileRecord>;  // by path, also in snapshots
 
 // The users of one file system. They keep their own record of what was acknowledged, and throw a
-// Violation if a call fails or a file differs from it. For one simulated thread.
+// Violation if a file differs from it, or a call fails that no fault excuses. For one simulated
+// thread.
 class Users {
  public:
-  explicit Users(Dice* dice) : dice_(dice) {}
+  Users(Dice* dice, const FaultPeriods* faults) : dice_(dice), faults_(faults) {}
   // Returns users with the same record, for a copy of the file system.
   Users Fork() const;
 
@@ -54,13 +56,20 @@ class Users {
   // Returns false if there is none with this name.
   bool DeleteSnapshot(const std::string& name);
   void Sync(const std::string& path);
+  // Closes a file after a failed write, and reads what has become of it.
+  void ResolveWrite(const std::string& path, const std::string& bytes);
   void Close(const std::string& path);
   // Makes a new file of another one, if that exists.
   void ConcatToNew(const std::string& source, const std::string& target);
+  // Repeat the call while faults excuse its errors. NotFound is final.
+  absl::Status Retry(absl::FunctionRef<absl::Status()> call) const;
+  absl::Status RetryWrite(const std::string& path, absl::FunctionRef<absl::Status()> call) const;
+  absl::StatusOr<std::string> Read(const std::string& path) const;
   // Returns the contents of a file, which are a prefix of what it has had at some time.
   std::string ReadAtLeast(const std::string& path, const std::string& least) const;
 
   Dice* dice_;
+  const FaultPeriods* faults_;
   std::optional<FileClient> client_;
   FileRecords files_;
   bool keeps_synced_ = true;

@@ -1,5 +1,6 @@
 #include "sim/run/run.h"
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 #include <string>
@@ -101,6 +102,25 @@ TEST_F(RunTest, AFailingRunShrinks) {
   EXPECT_EQ(shrunk.violation.value().oracle, whole.violation->oracle);
   EXPECT_LE(shrunk.schedule.CountFaults(), 1u);
   EXPECT_LE(shrunk.schedule.CountCalls(), 5u);
+}
+
+TEST_F(RunTest, ProceduresMeetFaults) {
+  RunOptions options = {.part = Tier::kOperator};
+  const auto in_recovery = [](const Probes::Overlap& one) {
+    return one.first.starts_with("recover");
+  };
+  while (std::ranges::none_of(RunSeed(options, nullptr).probes.overlaps(), in_recovery))
+    ASSERT_LT(++options.seed, 50u);
+}
+
+TEST_F(RunTest, ProceduresShrink) {
+  RunOptions options = {.part = Tier::kOperator,
+                        .bugs = PlantedBugs(PlantedBug::kD60CaptureNotStored)};
+  while (RunSeed(options, nullptr).schedule.CountCalls() < 3) ASSERT_LT(++options.seed, 100u);
+  int asked = 0;
+  const RunResult shrunk = RunSeed(ShrinkRun(options, [&] { return ++asked > 100; }), nullptr);
+  EXPECT_TRUE(shrunk.violation.has_value());
+  EXPECT_LE(shrunk.schedule.CountCalls(), 2u);
 }
 
 TEST_F(RunTest, EachFaultKindIsOffInAboutHalfOfTheSeeds) {

@@ -240,10 +240,15 @@ class Probes {
   void Add(const Probes& other) {
     for (size_t i = 0; i < counts_.size(); ++i) counts_[i] += other.counts_[i];
     pairs_.insert(other.pairs_.begin(), other.pairs_.end());
+    overlaps_.insert(other.overlaps_.begin(), other.overlaps_.end());
   }
   // The pairs of an operator's procedures that have followed each other, by name.
   void HitPair(std::string pair) { pairs_.insert(std::move(pair)); }
   const std::set<std::string>& pairs() const { return pairs_; }
+  // The names of procedures, each with that of a fault that has struck during it.
+  using Overlap = std::pair<std::string, std::string>;
+  void HitOverlap(Overlap overlap) { overlaps_.insert(std::move(overlap)); }
+  const std::set<Overlap>& overlaps() const { return overlaps_; }
   std::array<uint64_t, kProbes>& counts() { return counts_; }
   const std::array<uint64_t, kProbes>& counts() const { return counts_; }
 
@@ -251,6 +256,7 @@ class Probes {
   std::array<uint64_t, kProbes> counts_{};
   std::vector<Probe> first_hits_;
   std::set<std::string> pairs_;
+  std::set<Overlap> overlaps_;
 };
 
 }  // namespace jfs::sim

@@ -105,6 +105,7 @@ bool World::Fault(FaultKind kind, DecisionKey decision, Ratio probability, uint6
   // Each fault kind is a stream of its own. Their numbers are below those of Stream.
   const bool drawn = Chance(static_cast<Stream>(kind), decision, probability);
   if (!director_.Strikes(kind, target, decision.hash(), drawn)) return false;
+  if (fault_watcher_) fault_watcher_(kind);
   if (timeline_ != nullptr)
     timeline_->Add({now_, Timeline::Kind::kFault, "", Concat("fault: ", FaultName(kind))});
   return true;

@@ -88,10 +88,14 @@ class World {
   // apart where this kind can strike, such as masters or connections.
   bool Fault(FaultKind kind, DecisionKey decision, Ratio probability, uint64_t target = 0);
   // Returns true if `kind` is on in this run and faults still occur.
-  bool Possible(FaultKind kind) const { return !frozen_ && faults_.Has(kind); }
+  bool Possible(FaultKind kind) const { return !frozen_ && faults_.Without(suspended_).Has(kind); }
   FaultSet faults() const { return faults_; }
   void FreezeFaults() { frozen_ = true; }
+  // These kinds do not occur until the next call.
+  void SuspendFaults(FaultSet kinds) { suspended_ = kinds; }
   bool frozen() const { return frozen_; }
+  // From now on, `watcher` hears of each fault as it strikes. It replaces an earlier one.
+  void WatchFaults(std::function<void(FaultKind)> watcher) { fault_watcher_ = std::move(watcher); }
 
   // Adds something that just happened to the hash of the run. The time of the event is always
   // included.
@@ -120,8 +124,9 @@ class World {
 
   uint64_t seed_;
   std::deque<Branch> branches_;  // that are still to come
-  FaultSet faults_;
+  FaultSet faults_, suspended_;
   bool frozen_ = false;
+  std::function<void(FaultKind)> fault_watcher_;
   std::ostream* trace_;
   Timeline* timeline_;
   Micros now_;

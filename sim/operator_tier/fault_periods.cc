@@ -1,0 +1,69 @@
+#include "sim/operator_tier/fault_periods.h"
+
+#include <algorithm>
+
+#include "core/base/concat.h"
+#include "sim/oracle/violation.h"
+#include "sim/world/threads.h"
+
+namespace jfs::sim {
+namespace {
+
+// For elections, heartbeats and retries after a fault has ended.
+constexpr Duration kHealingTime = 10 * kSecond;
+
+// The two others only say what a power cut does, and the operator causes those at any time.
+constexpr FaultSet PeriodicFaults() {
+  FaultSet faults = FaultSet::All();
+  faults.Remove(FaultKind::kDiskTorn);
+  faults.Remove(FaultKind::kStateLoss);
+  return faults;
+}
+
+}  // namespace
+
+FaultPeriods::FaultPeriods(World* world, Probes* probes) : world_(world) {
+  SetActive(false);
+  world->WatchFaults([this, probes](FaultKind kind) {
+    if (!PeriodicFaults().Has(kind)) return;
+    excused_until_ = world_->now() + kLongestFault + kHealingTime;
+    probes->HitOverlap({procedure_, std::string(FaultName(kind))});
+  });
+}
+
+void FaultPeriods::SetActive(bool active) {
+  active_ = active;
+  world_->SuspendFaults(active ? FaultSet() : PeriodicFaults());
+}
+
+void FaultPeriods::Schedule(Dice dice) {
+  const Duration latest = (64 * kSecond) >> dice.Between(0, 4);
+  const Micros begins = world_->now() + dice.Between(0, latest);
+  if (world_->now() <= period_ends_ || Excuses(begins)) return;
+  period_ends_ = begins + dice.Between(2 * kSecond, kLongestPeriod);
+  world_->At(begins, [this] { SetActive(true); });
+  world_->At(period_ends_, [this] { SetActive(false); });
+}
+
+bool FaultPeriods::Retry(absl::FunctionRef<bool()> attempt) const {
+  for (;; Sleep(kSecond / 2)) {
+    const Micros began = world_->now();
+    if (attempt()) return true;
+    if (!Excuses(began)) return false;
+  }
+}
+
+void FaultPeriods::Await(const char* what, absl::FunctionRef<bool()> reached) const {
+  for (const Micros began = world_->now(); !reached(); Sleep(kSecond / 4)) {
+    if (world_->now() > std::max(began, excused_until_) + 100 * kSecond)
+      Violate("procedure", Concat("the operator waits in vain for ", what));
+  }
+}
+
+void FaultPeriods::SleepUndisturbed(Duration time) const {
+  const Micros began = world_->now();
+  const auto end = [&] { return std::max(began, excused_until_) + time; };
+  while (world_->now() < end()) Sleep(end() - world_->now());
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,52 @@
+#ifndef SIM_OPERATOR_TIER_FAULT_PERIODS_H_
+#define SIM_OPERATOR_TIER_FAULT_PERIODS_H_
+
+#include <string>
+#include <utility>
+
+#include "absl/functional/function_ref.h"
+
+#include "sim/world/dice.h"
+#include "sim/world/probes.h"
+#include "sim/world/world.h"
+
+namespace jfs::sim {
+
+// Confines the faults of a run to periods that begin and end regardless of what the operator and
+// the users are doing. It is also the one place that decides whether a fault excuses an error, so
+// every excuse has an end. It must outlive the events of its world.
+class FaultPeriods {
+ public:
+  static constexpr Duration kLongestPeriod = 20 * kSecond;
+  // No process stays down, paused or cut off for longer after a fault.
+  static constexpr Duration kLongestFault = 20 * kSecond;
+
+  FaultPeriods(World* world, Probes* probes);
+
+  // Schedules a period within the next minute, unless the last one has not worn off yet.
+  void Schedule(Dice dice);
+  bool active() const { return active_; }
+  // Faults are counted for this procedure from now on.
+  void SetProcedure(std::string name) { procedure_ = std::move(name); }
+
+  // Returns whether a fault can have disturbed something that began at this time.
+  bool Excuses(Micros began) const { return began < excused_until_; }
+  // Repeats `attempt` until it succeeds. Returns false once it has failed without an excuse.
+  bool Retry(absl::FunctionRef<bool()> attempt) const;
+  // Waits until `reached` holds. Throws a Violation if it does not, long after the last fault.
+  void Await(const char* what, absl::FunctionRef<bool()> reached) const;
+  // Sleeps until the cluster has had this much time in which no fault has disturbed it.
+  void SleepUndisturbed(Duration time) const;
+
+ private:
+  void SetActive(bool active);
+
+  World* const world_;
+  bool active_ = false;
+  Micros period_ends_, excused_until_;
+  std::string procedure_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_FAULT_PERIODS_H_
