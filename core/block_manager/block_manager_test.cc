@@ -168,6 +168,7 @@ TEST_F(BlockManagerTest, AnOldDataServerBlocksTheFinalization) {
   EXPECT_TRUE(absl::IsUnavailable(check(ns::kNewestVersion)));
   now_ = now_ + DataServerRegistry::kSettling;
   EXPECT_TRUE(absl::IsFailedPrecondition(check(ns::kNewestVersion - 1)));
+  EXPECT_THAT(manager_.CheckVersions().ToString(), testing::HasSubstr("runs an older version"));
   EXPECT_TRUE(check(ns::kNewestVersion).ok());
 }
 
