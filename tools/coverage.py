@@ -26,7 +26,7 @@ FLOORS = ROOT / "sim/testdata/coverage.txt"
 BAZEL = shlex.split(os.environ.get("BAZEL", "bazel"))
 PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cli:jindo_main"
 
-# Each tier's arguments, and its seeds in the fixed sample, which takes about 23 minutes on two cores.
+# Each tier's arguments, and its seeds in the fixed sample, which takes 23 minutes of CPU time.
 TIERS = {
     "cluster": ([], 110),
     "ots": (["--backend", "ots"], 30),
