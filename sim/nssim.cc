@@ -1,8 +1,11 @@
 // nssim: the simulator on the command line. See --help and docs/internals/simulator/README.md.
+#include <algorithm>
 #include <csignal>
 #include <cstdint>
 #include <iostream>
+#include <random>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "absl/strings/numbers.h"
@@ -15,6 +18,7 @@
 #include "sim/campaign/mutants.h"
 #include "sim/campaign/one_run.h"
 #include "sim/campaign/raft_campaign.h"
+#include "sim/campaign/unattended.h"
 #include "sim/raft_tier/exhaust.h"
 #include "sim/raft_tier/search.h"
 #include "sim/released/released.h"
@@ -58,7 +62,8 @@ struct Arguments {
   raft_tier::Bound bound;
   uint64_t most_states = 200'000'000;
   MutantOptions mutants = {.stopped = IsInterrupted};
-  std::vector<std::string> only, files;
+  UnattendedOptions unattended = {.stopped = IsInterrupted};
+  std::vector<std::string> only, files, tiers;
   std::string tier, file;
 };
 
@@ -153,6 +158,30 @@ void AddMutantOptions(CLI::App* app, Arguments* in) {
   AddChecksOption(app, in);
 }
 
+void AddCampaignOptions(CLI::App* app, Arguments* in) {
+  UnattendedOptions& options = in->unattended;
+  options.jobs = std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
+  in->tiers = {"cluster", "ots"};
+  in->tiers.insert(in->tiers.end(), kTierNames.begin() + kFirstPart, kTierNames.end());
+  app->add_option("--dir", options.directory, "keeps the results; a later campaign goes on there")
+      ->required();
+  app->add_option("--hours", options.hours, "0 only replays the open failures")
+      ->check(CLI::NonNegativeNumber);
+  app->add_option("--jobs", options.jobs, "processes at a time")->check(CLI::Range(1, 256));
+  app->add_option("--tier", in->tiers, "only these tiers: operator,ots")
+      ->delimiter(',')
+      ->check(CLI::IsMember(in->tiers));
+  app->add_option("--shrink-seconds", options.shrink_seconds, "CPU time for each group of failures")
+      ->check(CLI::PositiveNumber);
+}
+
+absl::StatusOr<int> RunCampaignCommand(const Arguments& in) {
+  UnattendedOptions options = in.unattended;
+  options.first_seed = uint64_t{std::random_device()()} << 16;
+  for (const std::string& name : in.tiers) options.tiers.push_back(*FindTier(name));
+  return RunUnattended(options, std::cout);
+}
+
 absl::StatusOr<RunOptions> MakeRunOptions(const Arguments& in) {
   const std::optional<Recipe> recipe = ParseRecipe(in.recipe);
   if (!recipe) {
@@ -245,6 +274,7 @@ absl::StatusOr<int> RunCommand(const CLI::App& app, const Arguments& in) {
   if (!app.get_subcommands().empty() && !app.parse_order().empty()) {
     return absl::InvalidArgumentError("write options after the name of the command");
   }
+  if (app.got_subcommand("campaign")) return RunCampaignCommand(in);
   if (app.got_subcommand("exhaust")) return Exhaust(in);
   if (app.got_subcommand("mutants")) return HuntMutants(in);
   if (app.got_subcommand("check")) return CheckScenarioFiles(in.files, std::cout);
@@ -257,7 +287,8 @@ int Main(int argc, char** argv) {
   CLI::App app{
       "Runs whole clusters of masters in a virtual world that breaks networks, disks, clocks and "
       "processes, and checks their answers. Equal seeds give equal runs.\n"
-      "  nssim --seeds 1..5000                          a campaign\n"
+      "  nssim campaign --hours 1 --dir D               fresh seeds of many tiers, unattended\n"
+      "  nssim --seeds 1..5000                          these seeds\n"
       "  nssim --seed 7 --trace                         one run, with all that happens\n"
       "  nssim --seed 7 --shrink s.txt --page s.html    make a failing run short, and draw it\n"
       "  nssim raft --seeds 1..1000000                  a campaign of Raft alone"};
@@ -268,6 +299,8 @@ int Main(int argc, char** argv) {
   CLI::App* const raft = app.add_subcommand("raft", "run Raft alone, thousands of times a second");
   AddRunOptions(raft, &in);
   raft->add_flag("--blind", in.blind, "do not split runs");
+  AddCampaignOptions(
+      app.add_subcommand("campaign", "try fresh seeds, and group and shrink failures"), &in);
   AddExhaustOptions(app.add_subcommand("exhaust", "visit all states of Raft within a bound"), &in);
   AddMutantOptions(app.add_subcommand("mutants", "measure how fast planted bugs are found"), &in);
   CLI::App* const play = app.add_subcommand("play", "make the run of a scenario");

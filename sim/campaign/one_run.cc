@@ -1,15 +1,13 @@
 #include "sim/campaign/one_run.h"
 
-#include <cerrno>
-#include <fstream>
 #include <ostream>
-#include <sstream>
 
 #include "absl/strings/str_format.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "sim/campaign/stopwatch.h"
+#include "sim/campaign/text_file.h"
 #include "sim/explain/page.h"
 #include "sim/run/run.h"
 
@@ -17,12 +15,6 @@ namespace jfs::sim {
 namespace {
 
 constexpr size_t kDetailsOnPage = 90;
-
-absl::Status WriteText(const std::string& file, const std::string& text) {
-  std::ofstream stream(file);
-  stream << text << std::flush;
-  return stream ? absl::OkStatus() : absl::ErrnoToStatus(errno, "cannot write " + file);
-}
 
 std::optional<Violation> ReportRun(const Scenario& scenario, bool trace, std::ostream& out) {
   if (scenario.script) {
@@ -88,11 +80,8 @@ absl::StatusOr<int> ExplainRun(Scenario scenario, const Explanation& how, std::o
 }
 
 absl::StatusOr<Scenario> ReadScenario(const std::string& file) {
-  const std::ifstream stream(file);
-  if (!stream) return absl::ErrnoToStatus(errno, "cannot read " + file);
-  std::ostringstream text;
-  text << stream.rdbuf();
-  absl::StatusOr<Scenario> scenario = ParseScenario(text.str());
+  JFS_ASSIGN_OR_RETURN(const std::string text, ReadText(file));
+  absl::StatusOr<Scenario> scenario = ParseScenario(text);
   if (scenario.ok()) return scenario;
   return absl::InvalidArgumentError(
       Concat(file, ": ", scenario.status().message(),

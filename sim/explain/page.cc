@@ -65,10 +65,6 @@ constexpr char kLegend[] = R"(<p class="legend"><span class="leads">&#9612;leade
 <span class="fault">&#9679; fault</span> <span>5@2: entry 5 of term 2</span></p>
 )";
 
-std::string Escape(const std::string& text) {
-  return absl::StrReplaceAll(text, {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}});
-}
-
 const char* ClassOf(Kind kind) { return kClasses[static_cast<size_t>(kind)]; }
 
 size_t MiddleOf(size_t row) { return row * kRowHeight + kRowHeight / 2; }
@@ -126,7 +122,7 @@ void DrawRow(const Lanes& lanes, const std::vector<Row>& rows, size_t index, std
 void DrawRun(const std::vector<Row>& rows, std::string* out) {
   const Lanes lanes = PlaceLanes(rows);
   *out += "<div class='lanes'>";
-  for (const auto& [name, x] : lanes) absl::StrAppend(out, "<b>", Escape(name), "</b>");
+  for (const auto& [name, x] : lanes) absl::StrAppend(out, "<b>", EscapeHtml(name), "</b>");
   absl::StrAppendFormat(out,
                         "</div>\n<div class='run'><svg width='%d' height='%d' aria-hidden='true'>\n"
                         "<marker id='tip' markerWidth='8' markerHeight='8' refX='9' refY='4' "
@@ -137,17 +133,22 @@ void DrawRun(const std::vector<Row>& rows, std::string* out) {
   *out += "</svg><ol>\n";
   for (const Row& row : rows) {
     absl::StrAppendFormat(out, "<li class='%s'><time>%d.%06d</time>%s %s</li>\n", ClassOf(row.kind),
-                          row.at.value / kSecond, row.at.value % kSecond, Escape(row.lane),
-                          Escape(row.text));
+                          row.at.value / kSecond, row.at.value % kSecond, EscapeHtml(row.lane),
+                          EscapeHtml(row.text));
   }
   *out += "</ol></div>\n";
 }
 
 }  // namespace
 
+std::string EscapeHtml(const std::string& text) {
+  return absl::StrReplaceAll(text, {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}});
+}
+
 std::string RenderPage(const PageTexts& texts, const Timeline& timeline) {
   const bool failed = !texts.oracle.empty();
-  const std::string title = failed ? "Violation of " + Escape(texts.oracle) : "This run has passed";
+  const std::string title =
+      failed ? "Violation of " + EscapeHtml(texts.oracle) : "This run has passed";
   std::string out = absl::StrFormat(
       "<!doctype html>\n<html lang='en'><meta charset='utf-8'>\n"
       "<meta name='viewport' content='width=device-width'><title>%s</title>\n"
@@ -155,7 +156,7 @@ std::string RenderPage(const PageTexts& texts, const Timeline& timeline) {
       "<p>%s</p>\n%s",
       title, kRowHeight, kLaneWidth, kStyle,
       failed ? absl::StrCat("<a href='#violation'>", title, "</a>") : title,
-      Escape(texts.violation), Escape(texts.summary), kLegend);
+      EscapeHtml(texts.violation), EscapeHtml(texts.summary), kLegend);
   const std::vector<Row> rows = timeline.ListRows();
   if (rows.size() < timeline.newest()) {
     absl::StrAppend(&out, "<p>The early part shows only the outline. ",
@@ -164,11 +165,11 @@ std::string RenderPage(const PageTexts& texts, const Timeline& timeline) {
   DrawRun(rows, &out);
   if (failed) {
     // The browser scrolls to what has the focus.
-    absl::StrAppend(&out, "<p id='violation' tabindex='0' autofocus><b>", Escape(texts.oracle),
-                    ":</b> ", Escape(texts.violation), "</p>\n");
+    absl::StrAppend(&out, "<p id='violation' tabindex='0' autofocus><b>", EscapeHtml(texts.oracle),
+                    ":</b> ", EscapeHtml(texts.violation), "</p>\n");
   }
   absl::StrAppend(&out, "<details><summary>Make this run again</summary><pre>",
-                  Escape(texts.replay), "</pre></details>\n</html>\n");
+                  EscapeHtml(texts.replay), "</pre></details>\n</html>\n");
   return out;
 }
 

@@ -15,6 +15,9 @@ struct PageTexts {
   std::string replay;     // the command or the scenario that makes this run again
 };
 
+// For the text of an element, not for attributes.
+std::string EscapeHtml(const std::string& text);
+
 // Returns one HTML file that draws a run: a lane for each master, and time from top to bottom. It
 // has no script and loads nothing.
 std::string RenderPage(const PageTexts& texts, const Timeline& timeline);

@@ -1,0 +1,171 @@
+#include "sim/campaign/unattended.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <map>
+#include <ostream>
+
+#include "absl/strings/str_format.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "sim/campaign/fork_pool.h"
+#include "sim/campaign/ledger.h"
+#include "sim/campaign/mutant_list.h"
+#include "sim/campaign/one_run.h"
+#include "sim/campaign/text_file.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr double kRoundSeconds = 10;
+// The operator tier gets this many times the share of another one. So does a tier after a round
+// that has reached something new.
+constexpr double kPreference = 4;
+
+class UnattendedCampaign {
+ public:
+  UnattendedCampaign(const UnattendedOptions& options, std::ostream& out)
+      : options_(options), out_(out) {}
+
+  absl::StatusOr<int> Run() {
+    JFS_RETURN_IF_ERROR(Load());
+    JFS_RETURN_IF_ERROR(ReplayOpenGroups());
+    JFS_RETURN_IF_ERROR(Save());
+    std::map<Tier, double> charged;  // seconds, divided by the tier's preference
+    while (!IsOver()) {
+      const Tier tier =
+          std::ranges::min(options_.tiers, {}, [&](Tier one) { return charged[one]; });
+      JFS_ASSIGN_OR_RETURN(const bool new_ground, RunRound(tier));
+      charged[tier] += kRoundSeconds / (new_ground ? kPreference : 1) /
+                       (tier == Tier::kOperator ? kPreference : 1);
+    }
+    const uint64_t open = ledger_.CountOpenGroups();
+    out_ << open << " open groups of failures; see " << PathOf("index.html") << "\n"
+         << passed_ << " passed, " << failed_ << " failed" << std::endl;
+    return open == 0 ? 0 : 1;
+  }
+
+ private:
+  double Elapsed() const {
+    return std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
+  }
+  bool IsOver() const { return options_.stopped() || Elapsed() >= options_.hours * 3600; }
+  std::string PathOf(const std::string& name) const { return options_.directory + "/" + name; }
+
+  absl::Status Load() {
+    std::error_code error;
+    std::filesystem::create_directories(options_.directory, error);
+    if (error) return absl::ErrnoToStatus(error.value(), "cannot create " + options_.directory);
+    const std::string file = PathOf("ledger.tsv");
+    const absl::StatusOr<std::string> text = ReadText(file);
+    if (!text.ok()) return absl::IsNotFound(text.status()) ? absl::OkStatus() : text.status();
+    absl::StatusOr<Ledger> parsed = ParseLedger(*text);
+    if (!parsed.ok()) {
+      return absl::InvalidArgumentError(
+          Concat(file, ": ", parsed.status().message(), ". Remove it, or use another directory"));
+    }
+    ledger_ = *std::move(parsed);
+    return absl::OkStatus();
+  }
+
+  absl::Status Save() const {
+    const std::string file = PathOf("ledger.tsv"), next = file + ".new";
+    JFS_RETURN_IF_ERROR(WriteText(next, FormatLedger(ledger_)));
+    if (std::rename(next.c_str(), file.c_str()) != 0)
+      return absl::ErrnoToStatus(errno, "cannot replace " + file);
+    return WriteText(PathOf("index.html"), RenderLedger(ledger_));
+  }
+
+  absl::StatusOr<CampaignOptions> PlanSeeds(Tier tier, uint64_t first, uint64_t count) const {
+    CampaignOptions plan{.first_seed = first,
+                         .last_seed = first + count - 1,
+                         .run = {.bugs = options_.bugs},
+                         .jobs = options_.jobs};
+    JFS_RETURN_IF_ERROR(SetTier(tier, &plan.run));
+    return plan;
+  }
+
+  absl::Status ReplayOpenGroups() {
+    for (auto& [name, group] : ledger_.groups) {
+      if (!group.open) continue;
+      JFS_ASSIGN_OR_RETURN(const CampaignOptions plan, PlanSeeds(group.tier, group.seed, 1));
+      group.open = !RunCampaign(plan, discarded_).failures.empty();
+      Report(group.open ? "known" : "gone", name);
+    }
+    return absl::OkStatus();
+  }
+
+  // Returns whether it has reached something new.
+  absl::StatusOr<bool> RunRound(Tier tier) {
+    JFS_ASSIGN_OR_RETURN(CampaignOptions plan, PlanSeeds(tier, ledger_.next_seed, UINT32_MAX));
+    plan.stopped = [this, end = Elapsed() + kRoundSeconds] { return IsOver() || Elapsed() > end; };
+    const CampaignResult round = RunCampaign(plan, discarded_);
+    const bool new_ground = ledger_.AddRound(tier, round);
+    passed_ += round.passed;
+    failed_ += round.failures.size();
+    out_ << absl::StreamFormat("%5.0f s  %-10s %6d seeds, %d of them failing%s", Elapsed(),
+                               NameOf(tier), round.passed + round.failures.size(),
+                               round.failures.size(), new_ground ? "; new situations" : "")
+         << std::endl;
+
+    std::vector<std::string> opened;
+    for (const Failure& failure : round.failures) {
+      if (ledger_.AddFailure(tier, failure))
+        Report("new", opened.emplace_back(NameGroup(tier, failure.violation)));
+    }
+    JFS_RETURN_IF_ERROR(Save());
+    JFS_RETURN_IF_ERROR(Explain(plan.run, opened));
+    return new_ground;
+  }
+
+  // Writes the scenario and the page of each group. Child processes shrink, since a run may crash.
+  absl::Status Explain(RunOptions run, const std::vector<std::string>& names) {
+    std::vector<Scenario> scenarios;
+    for (const std::string& name : names) {
+      const Ledger::Group& group = ledger_.groups.at(name);
+      run.seed = group.seed;
+      scenarios.push_back({.options = run, .violates = group.violation.oracle});
+      JFS_RETURN_IF_ERROR(WriteText(PathOf(name + ".txt"), FormatScenario(scenarios.back())));
+    }
+    ForkPool pool{.jobs = options_.jobs, .more = [this] { return !options_.stopped(); }};
+    pool.work = [&](uint64_t task) -> std::string {
+      if (scenarios[task].violates == "process") return "its run crashes or hangs";
+      const Explanation how{.shrunk_file = PathOf(names[task] + ".txt"),
+                            .shrink_seconds = options_.shrink_seconds,
+                            .page_file = PathOf(names[task] + ".html"),
+                            .stopped = [this] { return IsOver(); }};
+      return MessageOf(ExplainRun(scenarios[task], how, discarded_).status());
+    };
+    pool.done = [&](uint64_t task, const std::optional<std::string>& error) {
+      if (error != "")
+        out_ << "cannot shrink " << names[task] << ": " << error.value_or("a run has crashed")
+             << std::endl;
+    };
+    pool.Run(names.size());
+    return absl::OkStatus();
+  }
+
+  void Report(const char* state, const std::string& name) {
+    const Ledger::Group& group = ledger_.groups.at(name);
+    out_ << state << " " << name << ", seed " << group.seed << ": " << group.violation.oracle
+         << ": " << group.violation.text << std::endl;
+  }
+
+  const UnattendedOptions& options_;
+  std::ostream& out_;
+  std::ostream discarded_{nullptr};
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  Ledger ledger_{.next_seed = options_.first_seed};
+  uint64_t passed_ = 0, failed_ = 0;  // in this invocation
+};
+
+}  // namespace
+
+absl::StatusOr<int> RunUnattended(const UnattendedOptions& options, std::ostream& out) {
+  return UnattendedCampaign(options, out).Run();
+}
+
+}  // namespace jfs::sim
