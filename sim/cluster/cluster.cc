@@ -191,16 +191,11 @@ void Cluster::ForgetDisk(NodeId node) {
 bool Cluster::Listening(NodeId node) const { return process(node).running(); }
 
 node::PeerHello Cluster::Hello(NodeId from, NodeId to, node::Lane lane) const {
-  node::PeerHello hello;
-  hello.from = from;
-  hello.to = to;
-  hello.lane = lane;
+  node::PeerHello hello = process(from).HelloTo(to, lane);
   hello.configuration_hash = Hash64(absl::StrCat(config_.nodes, " masters"));
   if (process(from).running()) {
     const node::NodeStatus& status = process(from).status();
     if (status.raft.membership.configuration.revision > 0) hello.configuration_hash = 0;
-    hello.incarnation = status.incarnation;
-    hello.cluster = status.raft.membership.cluster;
     if (process(from).master().current() == nullptr) hello.feature_level = kReleasedFeatureLevel;
   }
   return hello;

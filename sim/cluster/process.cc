@@ -32,6 +32,17 @@ Process::Process(World* world, Probes* probes, NodeId node, ProcessOptions optio
 
 std::string Process::name() const { return MasterName(options_.generation, id_); }
 
+node::PeerHello Process::HelloTo(NodeId to, node::Lane lane) const {
+  node::PeerHello hello;
+  hello.from = id_;
+  hello.to = to;
+  hello.lane = lane;
+  if (!running()) return hello;
+  hello.incarnation = status().incarnation;
+  hello.cluster = status().raft.membership.cluster;
+  return hello;
+}
+
 // Runs `f`, which calls into the node. False if a CHECK failed there and the process is gone.
 template <typename F>
 bool Process::Guarded(F&& f) {

@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "core/node/node.h"
+#include "core/node/peer_wire.h"
 #include "core/node/perform.h"
 #include "sim/cluster/node_clock.h"
 #include "sim/disk/virtual_disk.h"
@@ -112,6 +113,8 @@ class Process {
   const node::NodeStatus& status() const { return master_->status(); }
   // REQUIRES: it runs today's version.
   const node::Node& node() const { return *master_->current(); }
+  // Returns how it opens a connection, without the hash of a configuration.
+  node::PeerHello HelloTo(NodeId to, node::Lane lane) const;
   std::string name() const;  // in the trace
   Micros LocalNow() const { return clock_.Local(world_->now()); }
   NodeClock& clock() { return clock_; }

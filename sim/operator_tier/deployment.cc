@@ -183,15 +183,7 @@ ns::Reply Deployment::Query(ns::Query query) const {
 }
 
 node::PeerHello Deployment::Hello(NodeId from, NodeId to, node::Lane lane) const {
-  node::PeerHello hello;
-  hello.from = from;
-  hello.to = to;
-  hello.lane = lane;
-  if (process(from).running()) {
-    hello.incarnation = process(from).status().incarnation;
-    hello.cluster = process(from).status().raft.membership.cluster;
-  }
-  return hello;
+  return process(from).HelloTo(to, lane);
 }
 
 void Deployment::Deliver(NodeId to, node::PeerPayload payload) {
@@ -205,6 +197,18 @@ void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
 void Deployment::Stepped(NodeId node, const Master& master, const node::Output& /*output*/) {
   if (master.status().serving) serving_term_ = std::max(serving_term_, master.status().raft.term);
   managers_.at(node)->Follow(master.current()->state(), world_->now());
+  CheckCost(process(node));
+}
+
+void Deployment::CheckCost(const Process& master) {
+  // From docs/concepts/isolation.md.
+  constexpr uint64_t kMostLookups = 2'100 + 30'000;
+  const node::NodeStatus& status = master.status();
+  const uint64_t before = std::exchange(commands_applied_[master.id()], status.commands_applied);
+  const uint64_t commands = std::max(status.commands_applied, before + 1) - before;
+  const uint64_t lookups = master.state().store().TakeLookups();
+  if (lookups > commands * kMostLookups)
+    Violate("cost", Concat(master.name(), " looks up ", lookups, " rows for ", commands, " calls"));
 }
 
 void Deployment::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {

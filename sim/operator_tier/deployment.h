@@ -18,7 +18,7 @@
 namespace jfs::sim {
 
 // The masters of one cluster, as an operator installs them: each is a node::Node with its log and
-// state on simulated disks. Unlike a Cluster it has no oracles, so it can begin with any state, and
+// state on simulated disks. Unlike a Cluster it has no model, so it can begin with any state, and
 // any number of them can run at once. It must outlive the events of its world.
 class Deployment final : public MasterGroup, private ProcessHost, private NetworkHost {
  public:
@@ -67,6 +67,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   void AddMachine();
   void StartIfDown(NodeId node);
   Process& process(NodeId node) const { return *masters_[node.value - 1]; }
+  // Throws a Violation if its last step has read too many rows.
+  void CheckCost(const Process& master);
   ns::CallId NextCallId();
   // Tries for some seconds.
   absl::StatusOr<Answer> Submit(Planner plan, const ns::CallId& id);
@@ -93,6 +95,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   ProcessOptions options_;
   std::vector<std::unique_ptr<Process>> masters_;
   std::map<NodeId, std::shared_ptr<blocks::BlockManager>> managers_;
+  std::map<NodeId, uint64_t> commands_applied_;  // before this step
   MirrorService* service_ = nullptr;
   bool mirror_link_ = true;
   std::map<node::CallHandle, Cluster::Answer> calls_;

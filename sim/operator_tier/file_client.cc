@@ -153,7 +153,7 @@ absl::Status FileClient::Delete(const std::string& path) {
   return site_->masters->Do<ns::Truth>(ns::Delete{path}).status();
 }
 
-absl::StatusOr<std::string> FileClient::Read(const std::string& path) const {
+absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t bytes) const {
   Trace("read " + path);
   const auto answer =
       site_->masters->Ask([&](auto&) { return MasterGroup::Plan(ns::GetBlockLocations{path}); });
@@ -170,6 +170,7 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path) const {
   if (!file.last_complete) {
     JFS_ASSIGN_OR_RETURN(file.last->block.bytes, AskVisibleLength(server, file.last->block));
   }
+  file.last->block.bytes = std::min(file.last->block.bytes, bytes);
   if (file.last->block.bytes == 0) return "";
   auto read = server->Serve(
       [last = *file.last](const blocks::Context& context) { return ReadLocated(context, last); },
@@ -183,19 +184,20 @@ absl::Status FileClient::CreateSnapshot(const std::string& name) {
   MasterGroup& masters = *site_->masters;
   for (const auto& [path, out] : streams_)
     JFS_RETURN_IF_ERROR(masters.Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
-  JFS_RETURN_IF_ERROR(masters.Do(ns::AllowSnapshots{"/"}).status());
-  return masters.Do<ns::NewSnapshot>(ns::CreateSnapshot{"/", name}).status();
+  JFS_RETURN_IF_ERROR(masters.Do(ns::AllowSnapshots{kFilesRoot}).status());
+  return masters.Do<ns::NewSnapshot>(ns::CreateSnapshot{kFilesRoot, name}).status();
 }
 
 absl::Status FileClient::DeleteSnapshot(const std::string& name) {
   Trace("delete snapshot " + name);
-  return site_->masters->Do(ns::DeleteSnapshot{"/", name}).status();
+  return site_->masters->Do(ns::DeleteSnapshot{kFilesRoot, name}).status();
 }
 
 absl::Status FileClient::AwaitSnapshotsStored() const {
+  JFS_RETURN_IF_ERROR(site_->masters->Do(ns::AllowSnapshots{kFilesRoot}).status());
   for (int poll = 0; poll < 240; ++poll) {
     JFS_ASSIGN_OR_RETURN(const auto list,
-                         site_->masters->Read<ns::SnapshotList>(ns::ListSnapshots{"/"}));
+                         site_->masters->Read<ns::SnapshotList>(ns::ListSnapshots{kFilesRoot}));
     if (std::ranges::none_of(list.snapshots, &ns::SnapshotList::One::unstored))
       return absl::OkStatus();
     Sleep(kSecond / 4);

@@ -12,6 +12,8 @@
 
 namespace jfs::sim {
 
+inline constexpr char kFilesRoot[] = "/d";
+
 // An HDFS client for files of one block, which it can keep open for any time. It gives up at the
 // first error. For one simulated thread.
 class FileClient {
@@ -28,13 +30,13 @@ class FileClient {
   // Creates an empty `target`, and moves the block of `source` there.
   absl::Status ConcatToNew(const std::string& source, const std::string& target);
   absl::Status Delete(const std::string& path);
-  // Reports the lengths of the files that it writes, and takes a snapshot of the root.
+  // Reports the lengths of the files that it writes, and takes a snapshot of kFilesRoot.
   absl::Status CreateSnapshot(const std::string& name);
   absl::Status DeleteSnapshot(const std::string& name);
   // Waits until the block store has all bytes of all snapshots.
   absl::Status AwaitSnapshotsStored() const;
-  // NotFound if there is no such file.
-  absl::StatusOr<std::string> Read(const std::string& path) const;
+  // Reads up to so many of the first bytes. NotFound if there is no such file.
+  absl::StatusOr<std::string> Read(const std::string& path, uint64_t bytes = UINT64_MAX) const;
   bool Writes(const std::string& path) const { return streams_.contains(path); }
   // Returns when the file's pipeline was last seen to work. REQUIRES: Writes(path).
   Micros LastAcknowledged(const std::string& path) const { return streams_.at(path).acknowledged; }

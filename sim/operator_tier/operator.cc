@@ -1,6 +1,8 @@
 #include "sim/operator_tier/operator.h"
 
 #include <algorithm>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,6 +13,7 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/blocks/object_format.h"
+#include "sim/operator_tier/actors/actor.h"
 #include "sim/operator_tier/runbook.h"
 #include "sim/operator_tier/users.h"
 #include "sim/oracle/violation.h"
@@ -19,13 +22,23 @@ namespace jfs::sim {
 namespace {
 
 // A file that only the first cluster writes, and that the last one must be able to free.
-constexpr char kHeirloom[] = "/heirloom";
+constexpr char kHeirloom[] = "/d/heirloom";
 // Garbage collection and the cleanup of replicas run several times.
 constexpr Duration kCleanupTime = 12 * kSecond;
 // The block store learns of a new mirror. A recovery before that yields a guest.
 constexpr Duration kClusterMarkerTime = 5 * kSecond;
 // A promise is used only if it lasts for the whole procedure.
 constexpr Duration kProcedureTime = 70 * kSecond;
+
+// Scenarios name them by their place in this list, from 1.
+constexpr struct {
+  const char* name;
+  std::unique_ptr<Actor> (*make)();
+} kFeatures[] = {{"schedules", &MakeScheduleActor},
+                 {"trash", &MakeTrashActor},
+                 {"inotify", &MakeWatchActor},
+                 {"quotas", &MakeQuotaActor},
+                 {"cycles", &MakeCycleActor}};
 
 // A state to which the operator was promised a way back: a backup, or a retained moment.
 struct WayBack {
@@ -67,6 +80,9 @@ class Operator {
   WayBack ChooseWayBack(bool backup);
   // The users work, and the operator performs one procedure.
   void Step(uint64_t number);
+  // Gives a turn to each actor that the seed has switched on, or to one.
+  void RunActors(uint64_t number);
+  void RunActor(uint64_t feature, uint64_t number);
   void Begin(const char* procedure);
   void WorkAndNoteMoment();
   // Returns how many of a block's first bytes the store has, in any extents.
@@ -127,6 +143,7 @@ class Operator {
   FaultPeriods faults_;
   Runbook book_;
   Users users_;
+  std::map<uint64_t, std::unique_ptr<Actor>> actors_;
   Runbook::Mirror* mirror_ = nullptr;
   Deployment* production_ = nullptr;
   Rack* rack_ = nullptr;
@@ -185,10 +202,14 @@ void Operator::Run() {
       if (step.fault.has_value()) continue;
       const Micros due = director.phase_began() + step.at;
       if (world_->now() < due) Sleep(due - world_->now());
-      Step(step.number);
+      step.who == 0 ? Step(step.number) : RunActor(step.who, step.number);
     }
   } else {
-    for (uint64_t step = 1, steps = dice_.Between(2, 10); step <= steps; ++step) Step(step);
+    RunActors(0);
+    for (uint64_t step = 1, steps = dice_.Between(2, 10); step <= steps; ++step) {
+      Step(step);
+      RunActors(step);
+    }
   }
   users_.CloseAll();
   CheckSpaceReturns();
@@ -214,6 +235,25 @@ void Operator::Step(uint64_t number) {
   (this->*next->perform)();
   faults_.SetProcedure("work");
   users_.Verify();
+}
+
+void Operator::RunActors(uint64_t number) {
+  Dice swarm(world_, DecisionKey::Of(6004));
+  for (uint64_t feature = 1; feature <= std::size(kFeatures); ++feature) {
+    if (swarm.Percent(30)) RunActor(feature, number);
+  }
+}
+
+void Operator::RunActor(uint64_t feature, uint64_t number) {
+  world_->director().RecordCall(feature, number);
+  const auto& [name, make] = kFeatures[(feature - 1) % std::size(kFeatures)];
+  std::unique_ptr<Actor>& actor = actors_[feature];
+  if (actor == nullptr) actor = make();
+  Dice dice(world_, DecisionKey::Of(6005, feature, number));
+  world_->Trace("cli", Concat("uses ", name), Timeline::Kind::kCall);
+  faults_.SetProcedure(name);
+  actor->Act({*production_, rack_->site(), faults_, clock_stepped_}, &dice);
+  faults_.SetProcedure("work");
 }
 
 void Operator::Begin(const char* procedure) {
@@ -459,7 +499,8 @@ void Operator::RecoverByMistake() {
   Deployment* const masters = book_.Prepare(mirror_, {});
   if (masters == nullptr) return;
   if (!faults_.Excuses(began)) Violate("seal", "a running cluster has lost its mirror");
-  // Production was silent for the whole quiet time, so the mistake has become a real recovery.
+  // SealOracle has checked that production was silent for the whole quiet time. So the mistake has
+  // become a real recovery.
   LoseMasters();
   PromotePrepared(masters);
 }
@@ -470,8 +511,8 @@ void Operator::RecoverWithLag() {
   users_.CloseAll();
   if (dice_.Percent(50)) users_.Work();
   // After an append, only the store has the beginning of the block.
-  for (uint64_t left = dice_.Between(1, 6); left > 0; --left) users_.Put("/unmirrored");
-  const std::string unmirrored = users_.files().at("/unmirrored").synced;
+  for (uint64_t left = dice_.Between(1, 6); left > 0; --left) users_.Put("/d/unmirrored");
+  const std::string unmirrored = users_.files().at("/d/unmirrored").synced;
   Sleep(dice_.Between(0, kCleanupTime));
   Recover();
   faults_.SleepUndisturbed(2 * kCleanupTime);
@@ -641,13 +682,14 @@ void Operator::MistypeRetention() {
 }
 
 void Operator::AddMasters() {
+  const Micros began = world_->now();
   production_->Grow();
   users_.Work();
   faults_.Await("-addMaster", [&] {
     const raft::Membership& membership = production_->AwaitLeader().status().raft.membership;
     if (membership.configuration.changing()) return false;
     if (membership.voters().size() == 3) return true;
-    production_->Grow();  // a crash has lost the request
+    if (faults_.Excuses(began)) production_->Grow();  // a crash may have lost the request
     return false;
   });
   book_.AwaitReady(production_);
@@ -662,7 +704,7 @@ void Operator::RollDisksBack() {
   }
   const FileRecords before = users_.files();
   Restart();
-  users_.Put("/after-snapshot");
+  users_.Put("/d/after-snapshot");
   // Without a mirror the snapshots are all that is left, and nothing holds their data.
   if (kind_ != Kind::kNone) WorkAndNoteMoment();
   Sleep(kCleanupTime);

@@ -12,6 +12,7 @@
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
 #include "sim/operator_tier/inject_faults.h"
+#include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -100,6 +101,9 @@ Runbook::Mirror* Runbook::AddMirror() {
   config.load_limits.quiet_time = 6 * kSecond;
   config.load_limits.look_interval = kSecond;
   mirrors_.push_back({MirrorService(world_, probes_, {}, config.bucket), config});
+  mirrors_.back().service.WatchFence(
+      [this, seals = SealOracle(config.load_limits.quiet_time)](
+          const mirror::Fence& fence) mutable { seals.AfterChange(world_->now(), fence); });
   return &mirrors_.back();
 }
 

@@ -10,6 +10,10 @@ namespace {
 
 constexpr const char* kSnapshotNames[] = {"a", "b", "c"};
 
+std::string SnapshotPath(const std::string& name = "") {
+  return Concat(kFilesRoot, "/.snapshot/", name);
+}
+
 void ExpectDone(const absl::Status& status, const char* verb, const std::string& path) {
   if (!status.ok()) Violate("files", Concat("cannot ", verb, " ", path, ": ", MessageOf(status)));
 }
@@ -34,14 +38,14 @@ void Users::GoBackTo(const FileRecords& files, bool keeps_synced) {
 
 void Users::Work() {
   for (uint64_t left = dice_->Between(1, 6); left > 0; --left) {
-    const std::string path = Concat("/f", dice_->Between(0, 4));
+    const std::string path = Concat(kFilesRoot, "/f", dice_->Between(0, 4));
     if (dice_->Percent(20)) {
       Delete(path);
       continue;
     }
     if (!client_->Writes(path) || dice_->Percent(50)) Close(path);
     if (!files_.contains(path) && dice_->Percent(50))
-      ConcatToNew(Concat("/f", dice_->Between(0, 4)), path);
+      ConcatToNew(Concat(kFilesRoot, "/f", dice_->Between(0, 4)), path);
     if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) {
       FileRecord& file = files_[path];
       // So much that its contents still identify the file.
@@ -66,7 +70,7 @@ void Users::Work() {
 }
 
 bool Users::DeleteSnapshot(const std::string& name) {
-  const std::string root = "/.snapshot/" + name;
+  const std::string root = SnapshotPath(name);
   if (std::erase_if(files_, [&](const auto& one) { return one.first.starts_with(root); }) == 0)
     return false;
   ExpectDone(client_->DeleteSnapshot(name), "delete", root);
@@ -82,11 +86,13 @@ void Users::ChangeSnapshot() {
   }
   ExpectDone(client_->CreateSnapshot(name), "take snapshot", name);
   for (const auto& [path, file] : FileRecords(files_)) {
-    if (path.starts_with("/.snapshot/")) continue;
-    const std::string copy = Concat("/.snapshot/", name, path);
+    if (path.starts_with(SnapshotPath())) continue;
+    const std::string copy = SnapshotPath(name) + path.substr(path.rfind('/'));
     files_[path].in_snapshot = true;
-    files_[copy] = {
-        .synced = file.synced, .closed_bytes = file.synced.size(), .unstored = file.open()};
+    files_[copy] = {.synced = file.synced,
+                    .closed_bytes = file.synced.size(),
+                    .unstored = file.open(),
+                    .stored_bytes = file.closed_bytes};
     versions_[copy].push_back(file.synced);
     if (file.open() && dice_->Percent(30)) Delete(path);
     if (file.open() && ReadAtLeast(copy, file.synced) != file.synced)
@@ -166,7 +172,7 @@ void Users::CloseAll() {
 void Users::DeleteAll() {
   for (const char* const name : kSnapshotNames) DeleteSnapshot(name);
   for (const auto& [path, unused] : versions_) {
-    if (!path.starts_with("/.snapshot/")) Delete(path);
+    if (!path.starts_with(SnapshotPath())) Delete(path);
   }
 }
 
@@ -186,9 +192,9 @@ absl::Status Users::RetryWrite(const std::string& path,
   return suspect && call().ok() ? absl::OkStatus() : Retry(call);
 }
 
-absl::StatusOr<std::string> Users::Read(const std::string& path) const {
+absl::StatusOr<std::string> Users::Read(const std::string& path, uint64_t bytes) const {
   absl::StatusOr<std::string> read;
-  Retry([&] { return (read = client_->Read(path)).status(); }).IgnoreError();
+  Retry([&] { return (read = client_->Read(path, bytes)).status(); }).IgnoreError();
   return read;
 }
 
@@ -213,7 +219,10 @@ void Users::Verify() const {
       if (!absl::IsNotFound(read.status())) Violate("files", path + " should not exist");
       continue;
     }
-    if (file->second.unstored && !read.ok()) continue;
+    if (file->second.unstored && !read.ok()) {
+      VerifyStoredBytes(path, file->second);
+      continue;
+    }
     ExpectDone(read.status(), "read", path);
     const std::string& expected = file->second.synced;
     if (*read == expected) continue;
@@ -221,6 +230,14 @@ void Users::Verify() const {
                             ", and differs at offset ",
                             std::ranges::mismatch(*read, expected).in1 - read->begin()));
   }
+}
+
+void Users::VerifyStoredBytes(const std::string& path, const FileRecord& file) const {
+  if (file.stored_bytes == 0) return;
+  const absl::StatusOr<std::string> read = Read(path, file.stored_bytes);
+  ExpectDone(read.status(), "read the stored bytes of", path);
+  if (*read != file.synced.substr(0, file.stored_bytes))
+    Violate("files", path + " has other stored bytes");
 }
 
 void Users::VerifyReadOnly() const {

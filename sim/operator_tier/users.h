@@ -18,6 +18,7 @@ struct FileRecord {
   size_t closed_bytes = 0;   // its length when it was last closed
   bool in_snapshot = false;  // it has been in one
   bool unstored = false;     // a path in a snapshot, whose bytes only data servers may have
+  size_t stored_bytes = 0;   // of such a path: the store has at least these
   bool open() const { return closed_bytes < synced.size(); }
 };
 using FileRecords = std::map<std::string, FileRecord>;  // by path, also in snapshots
@@ -40,7 +41,7 @@ class Users {
 
   // Makes a few random changes.
   void Work();
-  // Writes a file that Work leaves alone.
+  // Writes a file in kFilesRoot that Work leaves alone.
   void Put(const std::string& path);
   void Delete(const std::string& path);
   void CloseAll();
@@ -64,7 +65,9 @@ class Users {
   // Repeat the call while faults excuse its errors. NotFound is final.
   absl::Status Retry(absl::FunctionRef<absl::Status()> call) const;
   absl::Status RetryWrite(const std::string& path, absl::FunctionRef<absl::Status()> call) const;
-  absl::StatusOr<std::string> Read(const std::string& path) const;
+  absl::StatusOr<std::string> Read(const std::string& path, uint64_t bytes = UINT64_MAX) const;
+  // A lost tail must not hide the bytes before it.
+  void VerifyStoredBytes(const std::string& path, const FileRecord& file) const;
   // Returns the contents of a file, which are a prefix of what it has had at some time.
   std::string ReadAtLeast(const std::string& path, const std::string& least) const;
 

@@ -35,12 +35,14 @@ class RottenIterator : public kv::Iterator {
 }  // namespace
 
 absl::Status RewindStore::Get(std::string_view key, std::string* value, bool* found) const {
+  ++lookups_;
   if (rotten_ == key) return Unreadable();
   return store_.Get(key, value, found);
 }
 
 std::unique_ptr<kv::Iterator> RewindStore::Scan(std::string_view lower,
                                                 std::string_view upper) const {
+  ++lookups_;
   std::unique_ptr<kv::Iterator> rows = store_.Scan(lower, upper);
   const bool meets =
       rotten_.has_value() && *rotten_ >= lower && (upper.empty() || *rotten_ < upper);

@@ -31,6 +31,9 @@ class RewindStore : public kv::StateStore {
   std::unique_ptr<kv::Iterator> Scan(std::string_view lower, std::string_view upper) const override;
   absl::Status Write(const kv::WriteBatch& batch) override;
 
+  // Returns the number of calls of Get and Scan since the last call.
+  uint64_t TakeLookups() const { return std::exchange(lookups_, 0); }
+
   // Returns how many batches were ever written.
   uint64_t written() const { return flushed_ + undo_.size(); }
   // Returns how many batches cannot be undone any more.
@@ -67,6 +70,7 @@ class RewindStore : public kv::StateStore {
   std::deque<std::vector<RowBefore>> undo_;  // one for each batch
   std::optional<std::string> rotten_;
   bool fails_write_ = false;
+  mutable uint64_t lookups_ = 0;
 };
 
 }  // namespace jfs::sim

@@ -1,0 +1,46 @@
+#include "sim/operator_tier/actors/actor.h"
+
+#include <utility>
+#include <variant>
+
+#include "core/base/concat.h"
+#include "core/ns/api/error_text.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+
+ns::Reply Production::Call(const MasterGroup::Plan& call) const {
+  absl::StatusOr<MasterGroup::Answer> answer = masters.Ask([&](auto&) { return call; });
+  if (!answer.ok()) Violate("liveness", Concat("a call fails: ", MessageOf(answer.status())));
+  return std::move(answer->reply);
+}
+
+ns::Value Production::Require(const MasterGroup::Plan& call) const {
+  ns::Reply reply = Call(call);
+  if (reply.code != ns::Code::kOk)
+    Violate("files", "a call is refused: " + ns::TextOf(reply.code, reply.arguments).message);
+  return std::move(reply.value);
+}
+
+std::set<std::string> Production::List(const std::string& directory) const {
+  std::set<std::string> names;
+  for (ns::GetListing query{directory, ""};; query.start_after = *names.rbegin()) {
+    const ns::Reply reply = Call(query);
+    const auto* const page = std::get_if<ns::Listing>(&reply.value);
+    if (page == nullptr) return names;
+    for (const ns::FileStatus& entry : page->entries) names.insert(entry.name);
+    if (page->remaining == 0) return names;
+  }
+}
+
+void Production::MakeSnapshottable(const std::string& directory) const {
+  Require(ns::Mkdirs{directory});
+  Require(ns::AllowSnapshots{directory});
+}
+
+void Production::DeleteSnapshots(const std::string& directory) const {
+  for (const std::string& name : List(directory + "/.snapshot"))
+    Call(ns::DeleteSnapshot{directory, name});
+}
+
+}  // namespace jfs::sim

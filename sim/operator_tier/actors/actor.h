@@ -1,0 +1,58 @@
+#ifndef SIM_OPERATOR_TIER_ACTORS_ACTOR_H_
+#define SIM_OPERATOR_TIER_ACTORS_ACTOR_H_
+
+#include <memory>
+#include <set>
+#include <string>
+
+#include "sim/blocks/data_server.h"
+#include "sim/operator_tier/deployment.h"
+#include "sim/operator_tier/fault_periods.h"
+#include "sim/world/dice.h"
+
+namespace jfs::sim {
+
+// The production cluster during one turn of an actor. Calls are retried while faults excuse their
+// errors, and throw a Violation if they still get no response.
+struct Production {
+  Deployment& masters;
+  const Site& site;
+  const FaultPeriods& faults;
+  bool clock_stepped = false;  // at some time in this run
+
+  ns::Reply Call(const MasterGroup::Plan& call) const;
+  // Also throws if the call is refused.
+  ns::Value Require(const MasterGroup::Plan& call) const;
+  // Returns the names in a directory, or none if it does not exist.
+  std::set<std::string> List(const std::string& directory) const;
+  void MakeSnapshottable(const std::string& directory) const;
+  // A schedule may have taken another snapshot by the time that this returns.
+  void DeleteSnapshots(const std::string& directory) const;
+};
+
+// The user of one feature, with its oracle. It takes turns with the operator, so the cluster may
+// have gone back in time since its last turn. What it starts goes on during the procedures.
+class Actor {
+ public:
+  virtual ~Actor() = default;
+  // Runs on a simulated thread. Throws a Violation.
+  virtual void Act(const Production& cluster, Dice* dice) = 0;
+};
+
+// The home directory that actors share, so that their features meet.
+inline constexpr char kActorHome[] = "/user/ann";
+
+// Keeps a snapshot schedule, which must go on taking snapshots.
+std::unique_ptr<Actor> MakeScheduleActor();
+// Moves any directory of kActorHome to the trash, which must then be emptied.
+std::unique_ptr<Actor> MakeTrashActor();
+// Resumes inotify at earlier positions, and must get a gap if changes were undone.
+std::unique_ptr<Actor> MakeWatchActor();
+// Replaces a file between snapshots, which a quota must stop.
+std::unique_ptr<Actor> MakeQuotaActor();
+// Repeats a short cycle of calls hundreds of times, for the cost oracle of Deployment.
+std::unique_ptr<Actor> MakeCycleActor();
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_ACTORS_ACTOR_H_

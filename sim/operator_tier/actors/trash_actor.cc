@@ -1,0 +1,63 @@
+#include <variant>
+
+#include "core/base/concat.h"
+#include "core/trash/trash_emptier.h"
+#include "sim/operator_tier/actors/actor.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+class TrashActor final : public Actor {
+ public:
+  void Act(const Production& cluster, Dice* dice) override {
+    cluster.Require(ns::Mkdirs{Concat(kActorHome, "/junk")});
+    for (const std::string& name : cluster.List(kActorHome)) {
+      if (name != ".Trash" && dice->Percent(60)) MoveToTrash(cluster, name);
+    }
+    // A known defect (docs/plan.md): the emptier waits until its clock reaches the cluster time.
+    if (cluster.clock_stepped) return;
+    if (dice->Percent(70)) AwaitEmptied(cluster);
+  }
+
+ private:
+  static absl::Time ReadClock(const Production& cluster) {
+    return absl::FromUnixMillis(
+        static_cast<int64_t>(Deployment::TrueTime(*cluster.site.world).value));
+  }
+
+  void MoveToTrash(const Production& cluster, const std::string& name) {
+    const ns::Rename2 move{.source = Concat(kActorHome, "/", name),
+                           .target = Concat(trash_, "/Current/", name, ++moved_),
+                           .to_trash = true};
+    cluster.Require(ns::Mkdirs{trash_ + "/Current"});
+    cluster.faults.Await("a move to the trash", [&] {
+      cluster.DeleteSnapshots(move.source);
+      return cluster.Call(move).code == ns::Code::kOk;
+    });
+  }
+
+  void AwaitEmptied(const Production& cluster) const {
+    trash::TrashEmptier emptier({.keep = absl::Seconds(10), .round_interval = absl::Seconds(5)},
+                                ReadClock(cluster));
+    for (int seconds = 0; !cluster.List(trash_).empty(); ++seconds) {
+      if (seconds > 60) Violate("progress", "the trash is not emptied");
+      for (auto call = emptier.Tick(ReadClock(cluster), {1}); call.has_value();) {
+        const node::ClientReply reply{
+            .reply = std::visit([&](const auto& one) { return cluster.Call(one); }, call->request)};
+        const kv::View& rows = cluster.masters.AwaitLeader().node().rows();
+        call = emptier.OnReply(ReadClock(cluster), reply, &rows);
+      }
+      cluster.faults.SleepUndisturbed(kSecond);
+    }
+  }
+
+  const std::string trash_ = Concat(kActorHome, "/.Trash");
+  uint64_t moved_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Actor> MakeTrashActor() { return std::make_unique<TrashActor>(); }
+
+}  // namespace jfs::sim
