@@ -141,6 +141,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent, change));
   }
   file.mtime = tx->wall();
+  FileHistory history(tx, file);
   while (file.block_count > 0) {
     JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
     const uint64_t bytes = last->block.bytes;
@@ -152,7 +153,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
       StoredBlock cut = *last;
       cut.block.generation_stamp = tx->NewGenerationStamp();
       cut.block.object = WithoutExtentsAfter(last->block.object, op.new_length - start);
-      RetireLastObject(tx, file, last->block, cut.block.object);
+      history.RetireObject(file.block_count - 1, last->block, cut.block.object);
       CommitLastBlock(tx, &file, cut, op.new_length - start);
       break;
     }
@@ -165,7 +166,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
       file.truncated_block_bytes = op.new_length - start;
       break;
     }
-    DropLastBlock(tx, &file, last->block, last->row_hash);
+    DropLastBlock(tx, &history, &file, last->block, last->row_hash);
   }
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   tx->AddEvent(call.root,

@@ -90,16 +90,15 @@ absl::StatusOr<std::optional<Reply>> FindSource(Transaction* tx, const CallConte
 
 // Appends the blocks of `from` to `to`, and removes their rows from `from`: a block must never
 // belong to two files.
-absl::Status MoveBlocks(Transaction* tx, const FileRecord& from, FileRecord* to) {
+absl::Status MoveBlocks(Transaction* tx, const FileRecord& from, const FileHistory& history,
+                        FileRecord* to) {
   for (uint64_t i = 0; i < from.block_count; ++i) {
     uint64_t row_hash = 0;
     JFS_ASSIGN_OR_RETURN(const Block block, ReadBlock(tx->view(), from, i, &row_hash));
     if (i >= kInlineBlocks) {
       tx->rows().Remove(BlockKey(from.id, static_cast<uint32_t>(i)), row_hash);
     }
-    ++to->block_count;
-    to->length += block.bytes;
-    SetBlock(tx, to, to->block_count - 1, block, 0);
+    AddLastBlock(tx, history, to, block);
     JFS_RETURN_IF_ERROR(NoteBlockMoved(tx, block.id, to->id, to->block_count - 1));
   }
   return absl::OkStatus();
@@ -143,9 +142,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
   const PlantedBugs planted = tx->state().bugs;
   if (planted.Has(PlantedBug::kN17ConcatOrder)) std::reverse(sources.begin(), sources.end());
   tx->AddEvent(call.root, {.kind = FileEvent::Kind::kAppend, .path = target.path});
+  const FileHistory history(tx, file);
   for (const FileAt& source : sources) {
     tx->AddEvent(call.root, {.kind = FileEvent::Kind::kUnlink, .path = source.path});
-    JFS_RETURN_IF_ERROR(MoveBlocks(tx, source.file->record.file, &file));
+    JFS_RETURN_IF_ERROR(MoveBlocks(tx, source.file->record.file, history, &file));
     RemoveFile(tx, source.parent, source.name, *source.file, Counted::kYes, Blocks::kMoved);
   }
   file.mtime = tx->wall();

@@ -206,7 +206,7 @@ absl::StatusOr<Reply> EditReplayer::RecopyBlock(InodeId id, uint64_t index) {
   FileRecord record = file.at.file->record.file;
   StoredBlock lost;
   JFS_ASSIGN_OR_RETURN(lost.block, ReadBlock(tx_->view(), record, index, &lost.row_hash));
-  RetireObject(tx_, {SnapshotSet(), id, record.replication, index}, lost.block);
+  FileHistory(tx_, SnapshotSet(), id, record.replication).RetireObject(index, lost.block);
   Block block = tx_->NewBlock();
   block.bytes = lost.block.bytes;
   SetBlock(tx_, &record, index, block, lost.row_hash);
@@ -240,8 +240,9 @@ absl::StatusOr<std::optional<Reply>> EditReplayer::ReadFile(const std::string& p
 absl::StatusOr<Reply> EditReplayer::WriteFile(const File& file,
                                               const std::vector<uint64_t>& lengths, size_t kept) {
   FileRecord record = file.at.file->record.file;
+  FileHistory history(tx_, record);
   for (size_t i = file.blocks.size(); i > kept; --i)
-    DropLastBlock(tx_, &record, file.blocks[i - 1].block, file.blocks[i - 1].row_hash);
+    DropLastBlock(tx_, &history, &record, file.blocks[i - 1].block, file.blocks[i - 1].row_hash);
   UnfinishedFile unfinished{file.unfinished.open, file.unfinished.tail};
   for (size_t i = 0; i < lengths.size(); ++i) {
     if (i < kept && file.blocks[i].block.object.exists()) continue;

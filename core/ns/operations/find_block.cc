@@ -94,7 +94,7 @@ absl::Status ListFault(const State& state, const kv::View& view, const FaultRow&
   JFS_ASSIGN_OR_RETURN(const auto kept,
                        ReadKeptExtent(state, view, row.block, row.stamp, &snapshot_set));
   if (kept.has_value()) {
-    snapshot_set = state.snapshots.Span(std::move(snapshot_set));
+    snapshot_set = state.snapshots.Span(snapshot_set);
     return snapshot_set.empty()
                ? absl::OkStatus()
                : ListKeptFault(state, view, row, *kept, snapshot_set.front(), faults);

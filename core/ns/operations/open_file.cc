@@ -196,7 +196,8 @@ void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last) 
 
 void CloseWithBytes(Transaction* tx, FileRecord* file, const StoredBlock& last, uint64_t bytes) {
   if (bytes == 0) {
-    DropLastBlock(tx, file, last.block, last.row_hash);
+    FileHistory history(tx, *file);
+    DropLastBlock(tx, &history, file, last.block, last.row_hash);
   } else {
     CommitLastBlock(tx, file, last, bytes);
   }

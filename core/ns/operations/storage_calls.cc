@@ -64,7 +64,8 @@ bool Continues(const Object& object, const FileRecord& file, const Block& last) 
 // Gives the last block a new last extent, and all bytes of it. The extents that it covers die.
 void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBlock* last) {
   Object object = last->block.object.ExtendedBy(tail);
-  RetireLastObject(tx, *file, last->block, object);
+  if (last->block.object.exists())
+    FileHistory(tx, *file).RetireObject(file->block_count - 1, last->block, object);
   // The recovery of a block from an earlier cluster can bring bytes that a later writer has
   // appended there, in place of lost ones.
   const bool salvaged = file->recovering && !IsOwnStamp(tx, last->block.generation_stamp);

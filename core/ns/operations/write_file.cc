@@ -102,7 +102,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ab
   FileRecord file = at.file->record.file;
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
   if (!last || last->block.id != op.block.id) return Reply{};
-  DropLastBlock(tx, &file, last->block, last->row_hash);
+  FileHistory history(tx, file);
+  DropLastBlock(tx, &history, &file, last->block, last->row_hash);
   // If the block was waiting for recovery, that ends with it.
   file.open_block_bytes.reset();
   file.writer.clear();

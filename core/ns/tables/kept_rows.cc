@@ -98,7 +98,7 @@ absl::Status KeptRows::KeepExtent(SnapshotSet snapshot_set, BlockId block, const
   snapshot_set.insert(snapshot_set.end(), before.snapshot_set.begin(), before.snapshot_set.end());
   const uint64_t bytes = extent.object.last().bytes();
   Write(key, before,
-        {table_.Span(std::move(snapshot_set)),
+        {table_.SpanAll(std::move(snapshot_set)),
          {.bytes = bytes, .space = bytes * replication},
          EncodeRecord(extent)});
   return absl::OkStatus();

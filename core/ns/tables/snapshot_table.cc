@@ -9,6 +9,13 @@
 
 namespace jfs::ns {
 
+std::span<const SnapshotRange> TakeFirstRoot(std::span<const SnapshotRange>* snapshot_set) {
+  const std::span<const SnapshotRange> all = *snapshot_set;
+  const auto end = std::ranges::upper_bound(all.subspan(1), all[0].root, {}, &SnapshotRange::root);
+  *snapshot_set = {end, all.end()};
+  return {all.begin(), end};
+}
+
 bool SnapshotTable::Restore(std::string_view key, std::string_view value) {
   Snapshot snapshot;
   SnapshotId id = 0;
@@ -99,12 +106,28 @@ SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* parent, const FileReco
   return empty() ? SnapshotSet() : Collect(parent, file.id, file.trace);
 }
 
-SnapshotSet SnapshotTable::Span(SnapshotSet snapshot_set, SnapshotId first) const {
-  std::ranges::sort(snapshot_set);
+SnapshotSet SnapshotTable::Span(const SnapshotSet& snapshot_set, SnapshotId first) const {
+  const auto ids_of = [&](const SnapshotRange& range) {
+    return In({range.root, std::max(range.first, first), range.last});
+  };
+  const auto has_any = [&](const SnapshotRange& range) { return !ids_of(range).empty(); };
   SnapshotSet spans;
-  for (const SnapshotRange& range : snapshot_set) {
-    const std::span<const SnapshotId> ids =
-        In({range.root, std::max(range.first, first), range.last});
+  for (std::span<const SnapshotRange> rest = snapshot_set; !rest.empty();) {
+    const std::span<const SnapshotRange> ranges = TakeFirstRoot(&rest);
+    const auto oldest = std::find_if(
+        std::ranges::lower_bound(ranges, first, {}, &SnapshotRange::last), ranges.end(), has_any);
+    if (oldest == ranges.end()) continue;
+    const auto newest = std::find_if(ranges.rbegin(), ranges.rend(), has_any);
+    spans.push_back({oldest->root, ids_of(*oldest).front(), ids_of(*newest).back()});
+  }
+  return spans;
+}
+
+SnapshotSet SnapshotTable::SpanAll(std::vector<SnapshotRange> ranges) const {
+  std::ranges::sort(ranges);
+  SnapshotSet spans;
+  for (const SnapshotRange& range : ranges) {
+    const std::span<const SnapshotId> ids = In(range);
     if (ids.empty()) continue;
     if (spans.empty() || spans.back().root != range.root)
       spans.push_back({range.root, ids.front()});

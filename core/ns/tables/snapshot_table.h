@@ -14,6 +14,9 @@
 
 namespace jfs::ns {
 
+// Removes the ranges of the first root from a SnapshotSet, and returns them. REQUIRES: it has some.
+std::span<const SnapshotRange> TakeFirstRoot(std::span<const SnapshotRange>* snapshot_set);
+
 // The snapshots and snapshottable directories of all namespaces, all in memory. Their rows are
 // mirrored, so only a mutation may change them.
 class SnapshotTable {
@@ -47,11 +50,14 @@ class SnapshotTable {
   std::span<const SnapshotId> In(const SnapshotRange& range) const;
 
   // Return the snapshots that contain an inode, also an unlinked directory, in time linear in its
-  // depth. Equal sets give equal results.
+  // depth and in the ranges that renames have left. Equal sets give equal results.
   SnapshotSet SnapshotSetOf(const Directory* directory) const;
   SnapshotSet SnapshotSetOf(const Directory* parent, const FileRecord& file) const;
-  // Returns one range for each root, which spans its snapshots with an id from `first` on.
-  SnapshotSet Span(SnapshotSet snapshot_set, SnapshotId first = 0) const;
+  // Returns one range for each root, which spans its snapshots with an id from `first` on. Of the
+  // ranges that still have snapshots, it looks only at a logarithmic number.
+  SnapshotSet Span(const SnapshotSet& snapshot_set, SnapshotId first = 0) const;
+  // The same for ranges in any order, which may overlap.
+  SnapshotSet SpanAll(std::vector<SnapshotRange> ranges) const;
 
   void PutRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows);
   void RemoveRoot(InodeId root, RowWriter* rows);  // REQUIRES: it has no snapshots

@@ -1,5 +1,6 @@
 #include "core/ns/tree/retired_objects.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -14,54 +15,39 @@
 namespace jfs::ns {
 namespace {
 
-// REQUIRES: the snapshot contains the file.
-absl::StatusOr<bool> HasExtentAt(const SnapshotView& view, const BlockPlace& place,
-                                 uint64_t stamp) {
-  JFS_ASSIGN_OR_RETURN(const std::optional<FilePlaceRecord> where,
-                       ReadFilePlace(view, place.file_id));
-  if (!where.has_value()) return CorruptRow(FilePlaceKey(place.file_id));
-  JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> entry,
-                       ReadEntry(view, where->directory, where->name));
-  if (!entry.has_value() || entry->record.id() != place.file_id)
-    return CorruptRow(EntryKey(where->directory, where->name));
-  if (place.index >= entry->record.file.block_count) return false;
-  uint64_t unused_hash = 0;
-  JFS_ASSIGN_OR_RETURN(const Block block,
-                       ReadBlock(view, entry->record.file, place.index, &unused_hash));
-  return block.object.HasExtent(stamp);
+SnapshotSet FindSnapshotSet(Transaction* tx, const FileRecord& file) {
+  if (tx->snapshots().empty()) return {};
+  const auto place = ReadFilePlace(tx->view(), file.id);
+  tx->Fail(place.status());
+  if (!place.ok() || !place->has_value()) return {};
+  return tx->snapshots().SnapshotSetOf(tx->tree().FindCached((*place)->directory), file);
 }
 
-// The file has had the extent until now, so all of its snapshots from some moment on have it.
-absl::StatusOr<SnapshotSet> SnapshotSetOfExtent(Transaction* tx, const BlockPlace& place,
-                                                BlockId block, uint64_t stamp) {
-  SnapshotSet found;
-  if (place.snapshot_set.empty() || tx->state().bugs.Has(PlantedBug::kN40SnapshotLosesObject))
-    return found;
-  for (const SnapshotRange& range : place.snapshot_set) {
-    const std::span<const SnapshotId> ids = tx->snapshots().In(range);
-    size_t low = 0;
-    // Most files are written once, so the search tries the oldest snapshot first.
-    for (size_t high = ids.size(), tried = 0; low < high; tried = (low + high) / 2) {
-      JFS_ASSIGN_OR_RETURN(
-          const bool has,
-          HasExtentAt(SnapshotView(&tx->view(), range.root, ids[tried]), place, stamp));
-      if (has) {
-        high = tried;
-      } else {
-        low = tried + 1;
-      }
+// REQUIRES: the snapshot contains the file.
+absl::StatusOr<FileRecord> ReadFileIn(const SnapshotView& view, InodeId file_id) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<FilePlaceRecord> where, ReadFilePlace(view, file_id));
+  if (!where.has_value()) return CorruptRow(FilePlaceKey(file_id));
+  JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry,
+                       ReadEntry(view, where->directory, where->name));
+  if (!entry.has_value() || entry->record.id() != file_id)
+    return CorruptRow(EntryKey(where->directory, where->name));
+  return std::move(entry->record.file);
+}
+
+// Returns the first index that satisfies `holds`, as all later ones do, or `count`. Most files are
+// written once, so it tries 0 first.
+absl::StatusOr<size_t> BisectFromOldest(size_t count,
+                                        absl::FunctionRef<absl::StatusOr<bool>(size_t)> holds) {
+  size_t low = 0;
+  for (size_t high = count, tried = 0; low < high; tried = (low + high) / 2) {
+    JFS_ASSIGN_OR_RETURN(const bool found, holds(tried));
+    if (found) {
+      high = tried;
+    } else {
+      low = tried + 1;
     }
-    if (low < ids.size()) found.push_back({range.root, ids[low], ids.back()});
   }
-  // An earlier snapshot can have got it for the bytes that were not stored then.
-  JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures,
-                       ReadCaptures(tx->state(), tx->view(), block, /*stored=*/true));
-  for (const Capture& capture : captures) {
-    if (capture.block.object.HasExtent(stamp))
-      found.push_back(
-          {tx->snapshots().Find(capture.snapshot)->root, capture.snapshot, capture.snapshot});
-  }
-  return found;
+  return low;
 }
 
 absl::Status BuryUnlessKept(Transaction* tx, BlockId block, const Object& object) {
@@ -83,19 +69,71 @@ absl::Status BuryUnlessKept(Transaction* tx, BlockId block, const Object& object
 
 }  // namespace
 
-void RetireObject(Transaction* tx, const BlockPlace& place, const Block& block,
-                  const Object& successor) {
+FileHistory::FileHistory(Transaction* tx, SnapshotSet snapshot_set, InodeId file_id,
+                         uint32_t replication)
+    : tx_(tx),
+      snapshot_set_(std::move(snapshot_set)),
+      file_id_(file_id),
+      replication_(replication) {
+  std::erase_if(snapshot_set_,
+                [tx](const SnapshotRange& range) { return tx->snapshots().In(range).empty(); });
+}
+
+FileHistory::FileHistory(Transaction* tx, const FileRecord& file)
+    : FileHistory(tx, FindSnapshotSet(tx, file), file.id, file.replication) {}
+
+absl::StatusOr<bool> FileHistory::HasExtent(SnapshotId snapshot, uint64_t index, uint64_t stamp) {
+  const SnapshotView view(&tx_->view(), tx_->snapshots().Find(snapshot)->root, snapshot);
+  if (!records_.contains(snapshot)) {
+    JFS_ASSIGN_OR_RETURN(FileRecord record, ReadFileIn(view, file_id_));
+    record.trace = SnapshotTrace();
+    records_.emplace(snapshot, std::move(record));
+  }
+  const FileRecord& file = records_.at(snapshot);
+  if (index >= file.block_count) return false;
+  uint64_t unused_hash = 0;
+  JFS_ASSIGN_OR_RETURN(const Block block, ReadBlock(view, file, index, &unused_hash));
+  return block.object.HasExtent(stamp);
+}
+
+// The file has had the extent until now, so all of its snapshots from some moment on have it.
+absl::StatusOr<SnapshotSet> FileHistory::FindExtent(uint64_t index, BlockId block, uint64_t stamp) {
+  SnapshotSet found;
+  if (snapshot_set_.empty() || tx_->state().bugs.Has(PlantedBug::kN40SnapshotLosesObject))
+    return found;
+  const SnapshotTable& table = tx_->snapshots();
+  for (std::span<const SnapshotRange> rest = snapshot_set_; !rest.empty();) {
+    const std::span<const SnapshotRange> ranges = TakeFirstRoot(&rest);
+    const auto ends_with_it = [&](size_t i) {
+      return HasExtent(table.In(ranges[i]).back(), index, stamp);
+    };
+    // If no earlier range has it, the last one is searched.
+    JFS_ASSIGN_OR_RETURN(const size_t range, BisectFromOldest(ranges.size() - 1, ends_with_it));
+    const std::span<const SnapshotId> ids = table.In(ranges[range]);
+    const auto has_it = [&](size_t i) { return HasExtent(ids[i], index, stamp); };
+    JFS_ASSIGN_OR_RETURN(const size_t first, BisectFromOldest(ids.size(), has_it));
+    if (first < ids.size()) found.push_back({ranges[range].root, ids[first], ranges.back().last});
+  }
+  // An earlier snapshot can have got it for the bytes that were not stored then.
+  JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures,
+                       ReadCaptures(tx_->state(), tx_->view(), block, /*stored=*/true));
+  for (const Capture& capture : captures) {
+    if (capture.block.object.HasExtent(stamp))
+      found.push_back({table.Find(capture.snapshot)->root, capture.snapshot, capture.snapshot});
+  }
+  return found;
+}
+
+void FileHistory::RetireObject(uint64_t index, const Block& block, const Object& successor) {
   for (const Extent& extent : block.object.extents()) {
     if (successor.HasExtent(extent.stamp)) continue;
-    const absl::StatusOr<SnapshotSet> snapshot_set =
-        SnapshotSetOfExtent(tx, place, block.id, extent.stamp);
-    if (!snapshot_set.ok()) return tx->Fail(snapshot_set.status());
+    const absl::StatusOr<SnapshotSet> snapshot_set = FindExtent(index, block.id, extent.stamp);
+    if (!snapshot_set.ok()) return tx_->Fail(snapshot_set.status());
     const Object alone{block.object.volume, extent.stamp, extent.end, extent.crc32c, extent.start};
     if (snapshot_set->empty()) {
-      BuryExtent(tx, block.id, alone);
+      BuryExtent(tx_, block.id, alone);
     } else {
-      tx->Fail(tx->kept().KeepExtent(*snapshot_set, block.id, {place.file_id, alone},
-                                     place.replication));
+      tx_->Fail(tx_->kept().KeepExtent(*snapshot_set, block.id, {file_id_, alone}, replication_));
     }
   }
 }

@@ -67,16 +67,6 @@ void Relink(Transaction* tx, Directory* directory, Directory* to = nullptr,
                      [&](DirectoryFeatures& features) { MarkMoved(tx, before, &features.trace); });
 }
 
-// For callers that do not have the file's directory.
-SnapshotSet FindSnapshotSet(Transaction* tx, const FileRecord& file) {
-  if (tx->snapshots().empty()) return {};
-  const auto place = ReadFilePlace(tx->view(), file.id);
-  tx->Fail(place.status());
-  // The command has resolved the file, unless it is creating it.
-  if (!place.ok() || !place->has_value()) return {};
-  return tx->snapshots().SnapshotSetOf(tx->tree().FindCached((*place)->directory), file);
-}
-
 uint64_t Space(const FileRecord& file) { return file.charged_bytes() * file.replication; }
 
 void PutPendingDelete(Transaction* tx, InodeId id, const PendingDeleteRecord& record) {
@@ -110,8 +100,9 @@ void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name
   tx->Fail(unfinished.status());
   if (unfinished.ok()) tx->state().migration.Put(file.id, *unfinished, {}, &tx->rows());
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
+    FileHistory history(tx, snapshot_set, file.id, file.replication);
     for (size_t i = 0; i < file.inline_blocks.size(); ++i)
-      RetireObject(tx, {snapshot_set, file.id, file.replication, i}, file.inline_blocks[i]);
+      history.RetireObject(i, file.inline_blocks[i]);
   }
   const bool block_rows = blocks == Blocks::kRemoved && file.block_count > kInlineBlocks;
   if (block_rows || file.xattr_count > 0)
@@ -131,7 +122,7 @@ absl::Status RemoveRows(Transaction* tx, const SnapshotSet& snapshot_set, const 
 // Removes at most *left rows of a removed file's blocks, like RemoveRows.
 absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteRecord& pending,
                              uint64_t* left) {
-  const SnapshotSet& snapshot_set = pending.snapshot_set;
+  FileHistory history(tx, pending.snapshot_set, file, pending.replication);
   const std::string prefix = BlocksOf(file);
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
   for (const CopiedRow& row : rows) {
@@ -139,8 +130,8 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteR
     uint32_t index = 0;
     if (!ParseBlockKey(row.key, &file, &index) || !DecodeRecord(row.value, &block))
       return CorruptRow(row.key);
-    RetireObject(tx, {snapshot_set, file, pending.replication, index}, block);
-    tx->RemoveTreeRow(snapshot_set, row.key, row.value);
+    history.RetireObject(index, block);
+    tx->RemoveTreeRow(history.snapshot_set(), row.key, row.value);
   }
   *left -= rows.size();
   return absl::OkStatus();
@@ -355,8 +346,9 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
               uint64_t old_hash) {
   CHECK_LT(index, file->block_count);
   if (index >= kInlineBlocks) {
-    tx->WriteTreeRow(FindSnapshotSet(tx, *file), BlockKey(file->id, static_cast<uint32_t>(index)),
-                     old_hash, EncodeRecord(block));
+    tx->WriteTreeRow(FileHistory(tx, *file).snapshot_set(),
+                     BlockKey(file->id, static_cast<uint32_t>(index)), old_hash,
+                     EncodeRecord(block));
     // The file's own row may stay the same, so that UpdateFile would not mark a change.
     tx->MarkChanged();
     return;
@@ -366,6 +358,14 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
   } else {
     file->inline_blocks[index] = block;
   }
+}
+
+void AddLastBlock(Transaction* tx, const FileHistory& history, FileRecord* file,
+                  const Block& block) {
+  const auto index = static_cast<uint32_t>(file->block_count++);
+  file->length += block.bytes;
+  if (index < kInlineBlocks) return file->inline_blocks.push_back(block);
+  tx->WriteTreeRow(history.snapshot_set(), BlockKey(file->id, index), 0, EncodeRecord(block));
 }
 
 absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64_t index) {
@@ -385,20 +385,15 @@ absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64
   return absl::OkStatus();
 }
 
-void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,
-                      const Object& successor) {
-  if (!last.object.exists()) return;
-  RetireObject(tx, {FindSnapshotSet(tx, file), file.id, file.replication, file.block_count - 1},
-               last, successor);
-}
-
-void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash) {
+void DropLastBlock(Transaction* tx, FileHistory* history, FileRecord* file, const Block& last,
+                   uint64_t row_hash) {
   CHECK(file->block_count > 0);
-  if (!tx->state().bugs.Has(PlantedBug::kD11DeathNotNoted)) RetireLastObject(tx, *file, last);
+  if (!tx->state().bugs.Has(PlantedBug::kD11DeathNotNoted))
+    history->RetireObject(file->block_count - 1, last);
   --file->block_count;
   file->length -= last.bytes;
   if (file->block_count >= kInlineBlocks) {
-    tx->WriteTreeRow(FindSnapshotSet(tx, *file),
+    tx->WriteTreeRow(history->snapshot_set(),
                      BlockKey(file->id, static_cast<uint32_t>(file->block_count)), row_hash, "");
   } else {
     file->inline_blocks.pop_back();

@@ -13,6 +13,7 @@
 #include "core/ns/rows/rows.h"
 #include "core/ns/tables/directory_tree.h"
 #include "core/ns/tree/resolve.h"
+#include "core/ns/tree/retired_objects.h"
 #include "core/ns/tree/state.h"
 
 // The basic changes of the tree. Operations consist of them. Each change keeps rows, memory, counts
@@ -69,16 +70,17 @@ void MoveDirectory(Transaction* tx, Directory* directory, Directory* to, std::st
 void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& block,
               uint64_t old_hash);
 
+// Adds a block and its length to a file. The caller must then write the record back.
+void AddLastBlock(Transaction* tx, const FileHistory& history, FileRecord* file,
+                  const Block& block);
+
 // Call it when a block of another file has become block `index` of `file`.
 absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64_t index);
 
 // Removes the last block of a file, and its object. `last` is that block, and `row_hash` the hash
 // of its row, if it has one. The caller must then write the record back.
-void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash);
-
-// Call it before the file's last block loses the extents that `successor` lacks.
-void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,
-                      const Object& successor = {});
+void DropLastBlock(Transaction* tx, FileHistory* history, FileRecord* file, const Block& last,
+                   uint64_t row_hash);
 
 // Removes at most `max_rows` rows of deleted inodes, in the order of their ids, and of deleted
 // snapshots.
