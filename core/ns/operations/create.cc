@@ -126,10 +126,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   if (at.is_file()) {
     // The old file no longer counts when the new one is added. HDFS removes it even if the new one
     // is then refused. Here a refused call keeps it.
-    const FileRecord& old = at.file->record.file;
-    QuotaChange change{.names = 1, .freed_names = 1};
-    change.freed_space = old.charged_bytes() * old.replication;
-    if (!tx->snapshots().SnapshotSetOf(at.parent(), old).empty()) change = {.names = 1};
+    const Usage freed = UsageFreedBy(tx->state(), at);
+    const QuotaChange change{.names = 1, .freed_names = freed.names, .freed_space = freed.space};
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent(), change));
     RemoveFile(tx, at.parent(), at.path.last(), *at.file);
   } else {

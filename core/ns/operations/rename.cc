@@ -48,7 +48,8 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
     return Refuse(Code::kTreeTooDeep, {target.path.text(), std::to_string(kMaxDepth)});
   }
   const Usage moved = UsageOf(source);
-  const Usage replaced = UsageOf(target);
+  const Usage replaced =
+      state.HasVersion(kVersion050) ? UsageFreedBy(state, target) : UsageOf(target);
   QuotaChange change;
   change.names = static_cast<int64_t>(moved.names - replaced.names);
   change.space = static_cast<int64_t>(moved.space - replaced.space);

@@ -74,6 +74,14 @@ Usage UsageOf(const Resolved& at) {
   return {totals.directories + totals.files, totals.space};
 }
 
+Usage UsageFreedBy(const State& state, const Resolved& replaced) {
+  if (!replaced.exists()) return {};
+  const SnapshotSet kept = replaced.is_file() ? state.snapshots.SnapshotSetOf(
+                                                    replaced.parent(), replaced.file->record.file)
+                                              : state.snapshots.SnapshotSetOf(replaced.directory());
+  return kept.empty() ? UsageOf(replaced) : Usage();
+}
+
 int64_t SaturatingAdd(int64_t a, int64_t b) {
   int64_t sum = 0;
   if (!__builtin_add_overflow(a, b, &sum)) return sum;

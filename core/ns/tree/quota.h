@@ -33,6 +33,8 @@ struct Usage {
   uint64_t names = 0, space = 0;
 };
 Usage UsageOf(const Resolved& at);
+// Returns what replacing a file or an empty directory frees: nothing if a snapshot has it.
+Usage UsageFreedBy(const State& state, const Resolved& replaced);
 
 // Returns the sum, or the largest or smallest number if the sum does not fit.
 int64_t SaturatingAdd(int64_t a, int64_t b);

@@ -157,6 +157,8 @@ struct State {
 
   // As in Namespace.
   bool is_new() const { return schema_row_hash == 0; }
+  // Returns whether commands have the effects of this cluster version.
+  bool HasVersion(uint64_t version) const { return limits.version >= version; }
   // Returns whether a volume is bound to a namespace.
   bool Bound() const;
   // As in Namespace.
