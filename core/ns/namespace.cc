@@ -285,7 +285,7 @@ class Namespace::Impl {
     counters.log_time_millis += std::min(entry.elapsed_millis, kMaxElapsedMillis);
 
     state_->TrimTree();
-    Transaction tx(state_.get(), &view, batch);
+    Transaction tx(state_.get(), &view, batch, entry.wall);
     if (state_->is_new()) tx.RestartEvents();
     JFS_RETURN_IF_ERROR(state_->retry_cache.Expire(tx.view(), counters.log_time_millis,
                                                    state_->limits.retry_cache_millis, &tx.rows()));
@@ -531,11 +531,11 @@ bool Namespace::HasSnapshot(SnapshotId id) const {
 std::vector<InodeId> Namespace::DueSchedules(WallMillis now, size_t limit) const {
   const State& state = impl_->state();
   std::vector<InodeId> roots;
+  if (state.recovery.state != RecoveryState::kNone) return roots;
+  if (!state.HasVersion(kVersion050)) now = std::max(now, state.counters.wall);
   for (const auto& [due, root] : state.snapshots.schedules()) {
-    if (due > std::max(now, state.counters.wall) || roots.size() == limit ||
-        state.recovery.state != RecoveryState::kNone)
-      break;
-    roots.push_back(root);
+    if (roots.size() == limit) break;
+    if (state.snapshots.roots().at(root).record.IsDue(now)) roots.push_back(root);
   }
   return roots;
 }
@@ -545,7 +545,9 @@ Namespace::ScheduleLag Namespace::schedule_lag(WallMillis now) const {
   ScheduleLag lag;
   for (const auto& [due, root] : table.schedules()) {
     const SnapshotRootRecord& record = table.roots().at(root).record;
-    const uint64_t age = (now.value - std::min(now, record.taken).value) / 1000;
+    // A time in the future says nothing about the age, and must not silence the alert.
+    const auto [earlier, later] = std::minmax(now, record.taken);
+    const uint64_t age = (later.value - earlier.value) / 1000;
     lag.age = std::max(lag.age, age);
     lag.overdue =
         std::max(lag.overdue, age - std::min<uint64_t>(age, record.schedule.every_seconds));

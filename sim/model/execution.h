@@ -21,13 +21,15 @@ inline constexpr char kMaster[] = "HDFS_NameNode";
 // dropped, except those that it kept with Keep().
 class ReferenceNamespace::Execution {
  public:
-  Execution(const State& state, const ns::Command& command, uint64_t now, uint64_t log_millis)
+  Execution(const State& state, const ns::Command& command, uint64_t now, uint64_t clock,
+            uint64_t log_millis)
       : state_(state),
         kept_(state),
         command_(command),
         caller_(command.caller),
         ns_(command.ns),
         now_(now),
+        clock_(finalized() ? clock : now),
         log_millis_(log_millis) {}
 
   // Executes the command: first what is checked before the rules of the call, then the call, then
@@ -137,6 +139,8 @@ class ReferenceNamespace::Execution {
   Result refused() { return {std::move(kept_), kept_changed_}; }
 
  private:
+  bool finalized() const { return state_.version.value_or(ns::kNewestVersion) >= ns::kVersion050; }
+
   // Returns the tree of the call's namespace. REQUIRES: it exists.
   Tree& root();
   // Follows `path` in that tree. Checks that the caller may enter every directory on the way.
@@ -226,7 +230,7 @@ class ReferenceNamespace::Execution {
   const ns::Command& command_;
   ns::Caller caller_;
   ns::NamespaceId ns_;
-  const uint64_t now_;
+  const uint64_t now_, clock_;  // only the latter can go back
   const uint64_t log_millis_;
   bool changed_ = false;
   bool kept_changed_ = false;

@@ -35,7 +35,8 @@ ReferenceNamespace::Version ReferenceNamespace::Newest() const {
 
 std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
   constexpr uint64_t kMostPerBatch = 10'000;
-  wall_ = std::max(wall_, batch.wall.value);
+  clock_ = batch.wall.value;
+  wall_ = std::max(wall_, clock_);
   log_millis_ += std::min(batch.elapsed_millis, kMostPerBatch);
   ExpireRemembered();
   if (state_.tokens.Age(log_millis_, state_.limits.retry_cache_millis)) {
@@ -75,6 +76,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
                                    command.caller.user};
     }
   }
+  state_.version = state_.version.value_or(ns::kNewestVersion);
   // A log has every batch, also one with nothing but reports and repeated calls.
   if (state_.journal_is_log && state_.sequence == sequence_before) {
     ++state_.sequence;
@@ -86,7 +88,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
 Outcome ReferenceNamespace::Execute(const ns::Command& command) {
   Outcome outcome;
   wall_ = std::max(wall_, state_.least_wall);
-  Execution execution(state_, command, wall_, log_millis_);
+  Execution execution(state_, command, wall_, clock_, log_millis_);
   Execution::Result result;
   try {
     outcome.value = execution.Run();

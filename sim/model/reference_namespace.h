@@ -111,6 +111,7 @@ class ReferenceNamespace {
     Trees trees;
     FirstIds next;
     ns::SetLimits limits;
+    std::optional<uint64_t> version;  // of the cluster; its first entry decides it
     bool safe_mode = false;
     // The leases of all clients that have a file open, by name. A name means the same client in all
     // namespaces.
@@ -149,7 +150,7 @@ class ReferenceNamespace {
   void ExpireRemembered();
 
   State state_;
-  uint64_t wall_ = 0;
+  uint64_t wall_ = 0, clock_ = 0;
   uint64_t log_millis_ = 0;
   std::map<ns::CallId, Remembered> remembered_;
   uint64_t oldest_remembered_ = 0;  // no remembered call was executed before this

@@ -74,7 +74,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::AllowSnapshots& ca
 ns::Value ReferenceNamespace::Execution::operator()(const ns::CreateSnapshot& call) {
   CheckLength(call.path, "createSnapshot", state_.limits);
   const Walk walk = ResolveOwned(call.path);
-  const std::string name = call.name.empty() ? UtcText("s%Y%m%d-%H%M%E3S", now_) : call.name;
+  const std::string name = call.name.empty() ? UtcText("s%Y%m%d-%H%M%E3S", clock_) : call.name;
   CheckSnapshotName(name, state_.limits);
   Node directory = Snapshottable(walk);
   TakeSnapshot(name, /*scheduled=*/false, &directory);
@@ -111,7 +111,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ScheduleSnapshots&
   const bool keeps = call.schedule.keep > 0 && call.schedule.keep < state_.limits.max_snapshots;
   if (call.schedule.every_seconds > 0 && !keeps) throw WithAnyMessage(IllegalArgument(""));
   if (std::exchange(directory.schedule, call.schedule) != call.schedule)
-    directory.schedule_due = now_;
+    directory.schedule_due = clock_;
   Update(walk.names, directory);
   return std::monostate{};
 }
@@ -123,9 +123,14 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::RunSchedule& call)
     if (!FindById(tree.root, call.root, &names)) continue;
     Node directory = *Find(tree.root, names);
     const uint64_t every = directory.schedule.every_seconds * uint64_t{1000};
-    if (every == 0 || now_ < directory.schedule_due) break;
-    directory.schedule_due = now_ - now_ % every + every;
-    TakeSnapshot(UtcText("auto-%Y%m%d-%H%M%S", now_), /*scheduled=*/true, &directory);
+    if (every == 0 ||
+        (clock_ < directory.schedule_due && directory.schedule_due - clock_ <= 2 * every))
+      break;
+    directory.schedule_due = clock_ - clock_ % every + every;
+    std::string fresh = UtcText("auto-%Y%m%d-%H%M%S", clock_);
+    if (clock_ < now_ && directory.snapshots.contains(fresh))
+      fresh += "-" + std::to_string(state_.next_snapshot);
+    TakeSnapshot(fresh, /*scheduled=*/true, &directory);
     std::map<ns::SnapshotId, std::string> taken;
     for (const auto& [name, snapshot] : directory.snapshots) {
       if (snapshot.scheduled) taken[snapshot.id] = name;

@@ -11,8 +11,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::IssueToken& call) 
                      .owner = call.owner,
                      .renewer = call.renewer,
                      .real_user = call.real_user,
-                     .issued = WallMillis(now_),
-                     .last = WallMillis(now_ + call.max_millis)},
+                     .issued = WallMillis(clock_),
+                     .last = WallMillis(clock_ + call.max_millis)},
       .password = call.password};
   const uint64_t last = log_millis_ + call.max_millis;
   state_.tokens.Put({token, caller_.user, std::min(last, log_millis_ + call.renew_millis), last});
@@ -28,7 +28,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::RenewToken& call) 
   known.expires = std::min(known.last, log_millis_ + call.renew_millis);
   state_.tokens.Put(known);
   changed_ = true;
-  return ns::TokenExpiry{WallMillis(now_ + known.expires - log_millis_)};
+  return ns::TokenExpiry{WallMillis(clock_ + known.expires - log_millis_)};
 }
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::CancelToken& call) {

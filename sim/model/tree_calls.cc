@@ -238,11 +238,13 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::FinishBackfill&) {
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::SetLimits& call) {
   state_.limits = call;
+  state_.version = std::max(state_.version.value_or(0), call.version);
   return std::monostate{};
 }
 
-ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade&) {
+ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade& call) {
   CheckSuperuser(caller_, "finalizeUpgrade");
+  state_.version = std::max(state_.version.value_or(ns::kNewestVersion), call.version);
   return std::monostate{};
 }
 

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -51,6 +52,13 @@ std::optional<Reply> CheckSnapshotCount(uint64_t count, const char* scope, uint6
   return Refuse(Code::kTooManySnapshots, {absl::StrCat(count), scope, absl::StrCat(limit)});
 }
 
+// No directory gets more snapshots than the cluster has left, so it cannot starve the others.
+uint64_t SnapshotLimit(const State& state) {
+  if (!state.HasVersion(kVersion050)) return state.limits.max_snapshots;
+  return std::min<uint64_t>(state.limits.max_snapshots,
+                            SnapshotTable::kMaxSnapshots - state.snapshots.size());
+}
+
 // Returns the captures that a snapshot of `root` needs now, up to one more than the limit.
 absl::StatusOr<std::vector<Capture>> PlanCaptures(Transaction* tx, const Directory* root) {
   std::vector<Capture> captures;
@@ -77,7 +85,7 @@ absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* roo
   JFS_RETURN_IF_REFUSED(CheckSnapshotCount(table.size() + table.deleted().size(), "file system",
                                            SnapshotTable::kMaxSnapshots));
   JFS_RETURN_IF_REFUSED(CheckSnapshotCount(root->features().snapshots.snapshots, "per directory",
-                                           tx->limits().max_snapshots));
+                                           SnapshotLimit(tx->state())));
   if (table.FindByName(root->id, name) != 0) return Refuse(Code::kSnapshotExists, {name});
   JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures, PlanCaptures(tx, root));
   if (captures.size() > kMaxCaptures)
@@ -113,6 +121,21 @@ void ExpireSnapshots(Transaction* tx, Directory* root, size_t keep) {
   std::erase_if(ids, [tx](SnapshotId id) { return !tx->snapshots().Find(id)->record.scheduled; });
   for (size_t i = 0; i + keep < ids.size() && i < kMaxExpiredSnapshots; ++i)
     RemoveSnapshot(tx, root, ids[i]);
+}
+
+// A snapshot there would keep the whole trash from being emptied.
+bool IsInTrash(const Directory& directory) {
+  const Directory* above = directory.parent;
+  while (above != nullptr && above->name != ".Trash") above = above->parent;
+  return above != nullptr;
+}
+
+// After the clock was set back, times come again.
+std::string NameScheduled(Transaction* tx, InodeId root) {
+  std::string name = NameOfTime("auto-%Y%m%d-%H%M%S", tx->clock());
+  if (tx->clock() < tx->wall() && tx->snapshots().FindByName(root, name) != 0)
+    absl::StrAppend(&name, "-", tx->snapshots().header().next);
+  return name;
 }
 
 absl::StatusOr<std::optional<Reply>> CheckNotNested(Transaction* tx, const Resolved& at) {
@@ -160,7 +183,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   JFS_RETURN_IF_REFUSED(CheckPathLength(op.path, "createSnapshot", tx->limits()));
   Resolved at;
   JFS_RETURN_IF_REFUSED(WalkAsOwner(tx, call, op.path, "createSnapshot", &at));
-  const std::string name = op.name.empty() ? NameOfTime("s%Y%m%d-%H%M%E3S", tx->wall()) : op.name;
+  const std::string name = op.name.empty() ? NameOfTime("s%Y%m%d-%H%M%E3S", tx->clock()) : op.name;
   JFS_RETURN_IF_REFUSED(CheckSnapshotName(tx->limits(), name, at));
   JFS_RETURN_IF_REFUSED(CheckIsSnapshottable(at));
   JFS_RETURN_IF_REFUSED(AddSnapshot(tx, at.directory(), name, /*scheduled=*/false));
@@ -212,7 +235,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
     return Refuse(Code::kUnfitSchedule, {absl::StrCat(limit)});
   // Configuration management repeats the call, which must not push out older snapshots.
   if (op.schedule == known->second.record.schedule) return Reply{};
-  tx->snapshots().PutRoot(known->first, {op.schedule, tx->wall(), tx->wall()}, &tx->rows());
+  tx->snapshots().PutRoot(known->first, {op.schedule, tx->clock(), tx->clock()}, &tx->rows());
   tx->MarkChanged();
   return Reply{};
 }
@@ -223,16 +246,18 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext&, const RunSche
   const auto known = tx->snapshots().roots().find(op.root);
   if (known == tx->snapshots().roots().end()) return Reply{};
   SnapshotRootRecord record = known->second.record;
-  const uint64_t every = uint64_t{record.schedule.every_seconds} * 1000;
-  if (every == 0 || tx->wall() < record.due) return Reply{};
-  record.due = WallMillis((tx->wall().value / every + 1) * every);
+  const WallMillis now = tx->clock();
+  if (!record.IsDue(now)) return Reply{};
+  record.due = WallMillis((now.value / record.interval_millis() + 1) * record.interval_millis());
 
   JFS_ASSIGN_OR_RETURN(Directory* const root, tx->tree().Find(tx->view(), op.root));
-  if (tx->tree().IsLive(root)) {
-    JFS_ASSIGN_OR_RETURN(
-        const std::optional<Reply> refused,
-        AddSnapshot(tx, root, NameOfTime("auto-%Y%m%d-%H%M%S", tx->wall()), /*scheduled=*/true));
-    if (!refused.has_value()) record.taken = tx->wall();
+  const bool live = tx->tree().IsLive(root);
+  if (live && tx->state().HasVersion(kVersion050) && IsInTrash(*root)) {
+    record.taken = now;  // it is paused, not overdue
+  } else if (live) {
+    JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
+                         AddSnapshot(tx, root, NameScheduled(tx, op.root), /*scheduled=*/true));
+    if (!refused.has_value()) record.taken = now;
     ExpireSnapshots(tx, root, record.schedule.keep);
   }
   tx->snapshots().PutRoot(op.root, record, &tx->rows());

@@ -257,6 +257,41 @@ TEST_F(SnapshotTest, ListingPassesNewerEntriesInSlices) {
   EXPECT_EQ(std::get<Listing>(reply.value).entries.at(0).name, "z");
 }
 
+TEST_F(SnapshotTest, ScheduleGoesOnAfterTheClockWasAhead) {
+  const RunSchedule run{IdOf(world_, "/d")};
+  Do(ScheduleSnapshots{"/d", {.every_seconds = 60, .keep = 9}});
+  Do(run);
+  const WallMillis now(std::exchange(world_.wall, world_.wall + 3'600'000));
+  Do(run);
+  world_.wall = now.value;
+  EXPECT_GT(world_.ns().schedule_lag(now).overdue, 0u);
+  EXPECT_EQ(world_.ns().DueSchedules(now, 1).size(), 1u);
+  Do(run);
+  EXPECT_EQ(world_.ns().snapshots().counts.snapshots, 3u);
+  EXPECT_EQ(world_.ns().schedule_lag(now).overdue, 0u);
+  EXPECT_TRUE(world_.ns().DueSchedules(now, 1).empty());
+}
+
+TEST_F(SnapshotTest, SchedulePausesInTheTrash) {
+  const RunSchedule run{IdOf(world_, "/d")};
+  Do(ScheduleSnapshots{"/d", {.every_seconds = 60, .keep = 9}});
+  Do(Mkdirs{"/.Trash/Current"});
+  Do(Rename2{"/d", "/.Trash/Current/d"});
+  Do(run);
+  Do(Rename2{"/.Trash/Current/d", "/d"});
+  world_.wall += 60'000;
+  Do(run);
+  EXPECT_EQ(world_.ns().snapshots().counts.snapshots, 1u);
+}
+
+TEST_F(SnapshotTest, OneDirectoryLeavesSnapshotsForTheOthers) {
+  int taken = 0;
+  while (world_.Run(CreateSnapshot{"/d", absl::StrCat(taken)}).code == Code::kOk) ++taken;
+  EXPECT_EQ(taken, 32'768);
+  Do(AllowSnapshots{"/out"});
+  Do(CreateSnapshot{"/out", "a"});
+}
+
 TEST_F(SnapshotTest, NoFloodPushesACallOutOfTheRetryCache) {
   Do(SetLimits{.retry_cache_bytes = 10'000});
   const std::string client(16, 'c');

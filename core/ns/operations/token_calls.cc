@@ -56,8 +56,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Is
                              .owner = op.owner,
                              .renewer = op.renewer,
                              .real_user = op.real_user,
-                             .issued = tx->wall(),
-                             .last = tx->wall() + op.max_millis},
+                             .issued = tx->clock(),
+                             .last = tx->clock() + op.max_millis},
               .password = op.password};
   state.tokens.Put({.token = token,
                     .user = call.caller.user,
@@ -89,7 +89,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   renewed.expires_millis = now + life;
   state.tokens.Put(std::move(renewed), &tx->rows());
   tx->MarkChanged();
-  return Answer(TokenExpiry{tx->wall() + life});
+  return Answer(TokenExpiry{tx->clock() + life});
 }
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CancelToken& op) {

@@ -33,6 +33,12 @@ struct SnapshotRootRecord {
   WallMillis due = {};    // of the next scheduled snapshot
   WallMillis taken = {};  // of the last one, or when the schedule was set
 
+  uint64_t interval_millis() const { return uint64_t{schedule.every_seconds} * 1000; }
+  // A snapshot is also due if the clock has been set back by more than an interval.
+  bool IsDue(WallMillis now) const {
+    return interval_millis() != 0 && (now >= due || now + 2 * interval_millis() < due);
+  }
+
   static void Fields(auto& a, auto& self) { a(self.schedule, self.due, self.taken); }
 };
 

@@ -187,14 +187,15 @@ absl::StatusOr<bool> IsMisplacedRoot(const State& state, const kv::View& view, I
 // by Finish.
 class Transaction {
  public:
-  // `view` and `batch` as for Namespace::Apply.
-  Transaction(State* state, const kv::View* view, kv::WriteBatch* batch)
+  // `view` and `batch` as for Namespace::Apply. `clock` is CommandBatch::wall.
+  Transaction(State* state, const kv::View* view, kv::WriteBatch* batch, WallMillis clock)
       : state_(*state),
         overlay_(view, batch),
         changes_(&overlay_),
         rows_(batch, &state->state_hash, state->outbox.recording() ? &changes_ : nullptr),
         kept_(&state->snapshots, &overlay_, &rows_),
         batch_(batch),
+        clock_(clock),
         first_sequence_(state->counters.sequence + 1),
         recording_(state->outbox.recording()) {
     if (state->outbox.record().whole) changes_.WatchAll();
@@ -210,6 +211,9 @@ class Transaction {
   kv::WriteBatch* batch() { return batch_; }  // for index rows
   DirectoryTree& tree() { return state_.tree; }
   const SetLimits& limits() const { return state_.limits; }
+  // What the masters' clocks showed for this entry, which can go back. Use it for deadlines.
+  WallMillis clock() const { return state_.HasVersion(kVersion050) ? clock_ : wall(); }
+  // For timestamps. It never goes back, so it stands still after a clock was ahead.
   WallMillis wall() const { return source_time_.value_or(state_.counters.wall); }
   // While it is set, changes get this time: that of an edit which a migration replays.
   void set_source_time(std::optional<WallMillis> time) { source_time_ = time; }
@@ -299,6 +303,7 @@ class Transaction {
   RowWriter rows_;
   KeptRows kept_;
   kv::WriteBatch* batch_;
+  const WallMillis clock_;
   uint64_t first_sequence_;  // of the first mutation of this entry, if it has one
   std::vector<InodeId> dirty_;
   absl::Status status_;
