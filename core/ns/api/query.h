@@ -204,7 +204,8 @@ struct DiffSnapshots {
 
 // Lists the events of the request's namespace. Superuser only.
 struct ListEvents {
-  uint64_t from = 0;      // a packed Position
+  static constexpr uint64_t kEnd = UINT64_MAX;  // asks only for EventPage::newest
+  uint64_t from = 0;      // a packed Position, plus CountersRecord::event_offset
   uint32_t limit = 1000;  // events to look at; a page never splits those of one mutation
 
   static constexpr auto kInfo = QueryInfo(Scope::kNamespace, AnsweredBy::kLeader, Audit::kNone);

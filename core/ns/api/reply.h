@@ -460,6 +460,7 @@ struct SnapshotDiff {
 struct EventPage {
   uint64_t first = 0, last = 0;
   std::vector<FileEvent> events = {};
+  uint64_t newest = 0;  // of the cluster; like all positions here, it is as in ListEvents
 
   static void Fields(auto& a, auto&) { a.Require(false); }  // never encoded
   friend bool operator==(const EventPage&, const EventPage&) = default;

@@ -280,10 +280,16 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const ListEvents& query) {
   if (!call.caller.bypasses_permissions())
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "getEditsFromTxid"});
-  if (state.IsMigrating(call.root))
+  if (state.IsMigrating(call.root) && query.from != ListEvents::kEnd)
     return Refuse(Code::kMigrating, {state.migration.record().source});
+  const uint64_t offset = state.counters.event_offset;
+  const ListEvents stored{query.from - std::min(query.from, offset), query.limit};
   JFS_ASSIGN_OR_RETURN(EventPage page,
-                       ReadEvents(view, state.counters, call.root->root_of, query, state.bugs));
+                       ReadEvents(view, state.counters, call.root->root_of, stored, state.bugs));
+  page.first += offset;
+  page.last += offset;
+  page.newest = state.position().packed + offset;
+  for (FileEvent& event : page.events) event.position += offset;
   return Answer(std::move(page));
 }
 

@@ -30,7 +30,7 @@ constexpr size_t kMaxFailureBytes = 1000;
 Reply NotPossible(std::string why) { return Refuse(Code::kRecoveryNotPossible, {std::move(why)}); }
 
 // Ids contain the lineage, so the counters of a new one can start again.
-void StartLineage(uint16_t lineage, uint64_t skip, Transaction* tx) {
+void StartLineage(uint16_t lineage, uint64_t skip, uint64_t branch, Transaction* tx) {
   State* const state = &tx->state();
   const CountersRecord first;
   CountersRecord& counters = state->counters;
@@ -38,6 +38,7 @@ void StartLineage(uint16_t lineage, uint64_t skip, Transaction* tx) {
   counters.next_inode = first.next_inode + skip;
   counters.next_block = first.next_block + skip;
   counters.next_stamp = first.next_stamp + skip;
+  if (state->HasVersion(kVersion050)) counters.event_offset = branch;
   if (state->Bound()) counters.lineage_began_millis = counters.log_time_millis;
   tx->RestartEvents();
 }
@@ -317,7 +318,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   }
   // A cluster that recovers from a copy of the mirror comes to a lineage with the same number.
   const uint64_t branch = op.skip != 0 ? std::min(op.skip, kMostSkipped) : state.Branch();
-  StartLineage(op.lineage, state.Bound() ? branch : 0, tx);
+  StartLineage(op.lineage, state.Bound() ? branch : 0, branch, tx);
   if (state.bugs.Has(PlantedBug::kD14VolumeRenamed)) RenameVolumes(tx);
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
   // Until the mirror reports its floor, all earlier moments count as retained.
@@ -342,7 +343,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   }
   const uint64_t skip =
       state.bugs.Has(PlantedBug::kR38RestoreRepeatsIds) ? 0 : std::min(op.skip, kMostSkipped);
-  StartLineage(static_cast<uint16_t>(counters.lineage + 1), skip, tx);
+  StartLineage(static_cast<uint16_t>(counters.lineage + 1), skip, /*branch=*/skip, tx);
   // The earlier cluster may have cancelled them since.
   if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();

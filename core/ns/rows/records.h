@@ -258,6 +258,9 @@ struct CountersRecord {
   // The packed position of the newest event, or of a later moment before which events are unknown;
   // and the bytes that the event log has ever had.
   uint64_t last_event = 0, event_bytes = 0;
+  // Readers of events see positions plus this random number. Two restores of one state come to the
+  // same lineage and positions, and a reader of one must not go on in the other.
+  uint64_t event_offset = 0;
 
   static void Fields(auto& a, auto& self) {
     a.Fixed(self.lineage);
@@ -272,6 +275,10 @@ struct CountersRecord {
     if (a.Tail(self.last_event != 0)) {
       a(self.last_event, self.event_bytes);
       a.Require(self.last_event != 0);
+      if (a.Tail(self.event_offset != 0)) {
+        a(self.event_offset);
+        a.Require(self.event_offset != 0);
+      }
     }
     a.Require(has_tail());
   }

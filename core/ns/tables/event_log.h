@@ -29,7 +29,7 @@ struct EventRow {
 std::string EncodeRecord(const EventRow& row);
 bool DecodeRecord(std::string_view bytes, EventRow* row);
 
-// Answers ListEvents. A status is a read error or a corrupt row.
+// Answers ListEvents, without the offset. A status is a read error or a corrupt row.
 absl::StatusOr<EventPage> ReadEvents(const kv::View& view, const CountersRecord& counters,
                                      NamespaceId ns, const ListEvents& query, PlantedBugs bugs);
 

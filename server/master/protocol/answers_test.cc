@@ -383,10 +383,11 @@ TEST(AnswerTo, PositionsAreWhatMsyncAndTheEditLogsNumberAreAbout) {
                           .value = {},
                           .position = ns::Position::Of(1, 9)};
   EXPECT_FALSE(AnswerFor<MsyncRequestProto>("msync", "", refused).error.has_value());
-  EXPECT_EQ((ResponseFor<GetCurrentEditLogTxidRequestProto, GetCurrentEditLogTxidResponseProto>(
-                 "getCurrentEditLogTxid", "", refused)
-                 .txid()),
-            9);
+  EXPECT_EQ(
+      (ResponseFor<GetCurrentEditLogTxidRequestProto, GetCurrentEditLogTxidResponseProto>(
+           "getCurrentEditLogTxid", "", {.value = ns::EventPage{.newest = refused.position.packed}})
+           .txid()),
+      9);
 }
 
 TEST(AnswerTo, SafeModeAndSavingInIt) {

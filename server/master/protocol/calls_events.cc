@@ -105,7 +105,7 @@ Answer EventsAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& repl
   const bool nothing_new = page.last < page.first && page.first == plan.cookie;
   list->set_firsttxid(nothing_new ? -1 : TxidOf(page.first));
   list->set_lasttxid(nothing_new ? -1 : TxidOf(page.last));
-  list->set_synctxid(TxidOf(reply.position.packed));
+  list->set_synctxid(TxidOf(page.newest));
   EventBatchProto* batch = nullptr;
   for (const ns::FileEvent& event : page.events) {
     if (batch == nullptr || batch->txid() != TxidOf(event.position)) batch = list->add_batch();
@@ -125,15 +125,13 @@ void PlanGetEditsFromTxid(const ServiceFacts&, const GetEditsFromTxidRequestProt
 
 Answer EditLogTxidAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
   GetCurrentEditLogTxidResponseProto out;
-  out.set_txid(TxidOf(reply.position.packed));
+  out.set_txid(TxidOf(Get<ns::EventPage>(reply).newest));
   return Serialized(out);
 }
 
 void PlanGetCurrentEditLogTxid(const ServiceFacts&, const GetCurrentEditLogTxidRequestProto&,
                                Plan* plan) {
-  plan->action = Confirm{};
-  plan->answer = EditLogTxidAnswer;
-  plan->answers_refusals = true;
+  Ask(plan, ns::ListEvents{ns::ListEvents::kEnd}, EditLogTxidAnswer);
 }
 
 constexpr MethodEntry kEventCalls[] = {

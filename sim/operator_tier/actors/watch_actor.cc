@@ -30,7 +30,7 @@ class WatchActor final : public Actor {
 
   void WatchOneChange(const Production& cluster) {
     const std::string name = Concat(seen_.size());
-    const uint64_t from = Read(cluster, UINT64_MAX).last + 1;
+    const uint64_t from = Read(cluster, ns::ListEvents::kEnd).newest + 1;
     cluster.Require(ns::Mkdirs{"/watched/" + name});
     const ns::EventPage page = Read(cluster, from);
     if (page.first != from || page.events.empty()) Violate("events", "a new event is lost");
