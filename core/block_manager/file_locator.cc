@@ -73,6 +73,8 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
     located.token.snapshot = file.snapshot;
     if (is_last && file.unstored_at.has_value()) {
       located.servers = FindReadyWriters(manager, *file.unstored_at, reader);
+      if (located.servers.empty() && file.partly_stored)
+        located.servers = manager.Locate(block, reader, /*for_scheduler=*/false, locations);
     } else if (written) {
       located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
     } else if (block.object.exists() && block.bytes > 0) {

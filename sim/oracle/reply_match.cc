@@ -33,6 +33,7 @@ ns::Value WithoutProgress(ns::Value value) {
     for (ns::Block& block : file.blocks) block.object.lost = false;
     if (!file.captured) return;
     file.unstored_at.reset();
+    file.partly_stored = false;
     file.last_block->object = {};
     if (!file.blocks.empty() && file.blocks.back().id == file.last_block->id)
       file.blocks.back().object = {};

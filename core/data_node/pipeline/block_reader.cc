@@ -39,21 +39,27 @@ absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_
 }
 
 absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken& token,
-                                        ns::BlockId block, uint64_t generation_stamp) {
+                                        ns::BlockId block, uint64_t generation_stamp,
+                                        uint64_t wanted_bytes) {
   std::optional<Replica> replica = context.replicas->Look(block).value_or(std::nullopt);
   MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::Capture capture,
                        context.masters->FindCapture(block, token.snapshot, &master_state));
+  if (replica && (capture.stored() || !master_state.HasCapture(replica->block, capture)))
+    replica.reset();
+  const bool enough_stored =
+      capture.stored() || capture.stored_bytes >= std::max<uint64_t>(wanted_bytes, 1);
   if (!FollowsInSameCluster(capture.block.generation_stamp, generation_stamp) ||
-      !(capture.stored() || (replica && master_state.HasCapture(replica->block, capture)))) {
+      !(enough_stored || replica)) {
     return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,
                                       " are neither stored yet nor on this server"));
   }
-  if (!capture.block.object.exists()) return BlockReader::OfReplica(*std::move(replica));
-  JFS_ASSIGN_OR_RETURN(
-      BlockReader stored,
-      BlockReader::OfStored(context, {.file_id = capture.file_id, .block = capture.block}));
-  if (capture.stored()) return stored;
+  if (replica && !capture.block.object.exists()) return BlockReader::OfReplica(*std::move(replica));
+  ns::BlockState known{.file_id = capture.file_id, .block = capture.block};
+  // The object may go on with bytes that were truncated.
+  if (!replica && !capture.stored()) known.block.bytes = capture.stored_bytes;
+  JFS_ASSIGN_OR_RETURN(BlockReader stored, BlockReader::OfStored(context, known));
+  if (!replica) return stored;
   return BlockReader::OfReplica(*std::move(replica), std::move(stored));
 }
 
@@ -138,11 +144,12 @@ absl::StatusOr<BlockReader> BlockReader::OfStored(const Context& context,
 }
 
 absl::StatusOr<BlockReader> BlockReader::OfSnapshot(const Context& context, const BlockToken& token,
-                                                    ns::BlockId block, uint64_t generation_stamp) {
+                                                    ns::BlockId block, uint64_t generation_stamp,
+                                                    uint64_t wanted_bytes) {
   JFS_ASSIGN_OR_RETURN(BlockReader reader,
                        token.object.exists()
                            ? OpenObjectOf(context, token, block)
-                           : OpenCapture(context, token, block, generation_stamp));
+                           : OpenCapture(context, token, block, generation_stamp, wanted_bytes));
   reader.in_snapshot_ = true;
   return reader;
 }
@@ -168,7 +175,7 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
                                               ns::BlockId block, uint64_t generation_stamp,
                                               uint64_t wanted_bytes) {
   JFS_RETURN_IF_ERROR(context.CheckToken(token));
-  if (token.snapshot != 0) return OfSnapshot(context, token, block, generation_stamp);
+  if (token.snapshot != 0) return OfSnapshot(context, token, block, generation_stamp, wanted_bytes);
   std::optional<Replica> replica;
   // Replicas of a block that was closed are left over.
   if (token.open) {

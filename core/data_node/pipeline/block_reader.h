@@ -43,7 +43,8 @@ class BlockReader {
   static absl::StatusOr<BlockReader> OfStored(const Context& context, const ns::BlockState& known);
   // Reads a block as a snapshot has it, which never follows the live block.
   static absl::StatusOr<BlockReader> OfSnapshot(const Context& context, const BlockToken& token,
-                                                ns::BlockId block, uint64_t generation_stamp);
+                                                ns::BlockId block, uint64_t generation_stamp,
+                                                uint64_t wanted_bytes);
 
   // Reads all of an object, past the cache, and without suspecting it. NotFound if it is missing,
   // and for the bytes before its first extent.

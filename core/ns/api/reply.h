@@ -103,6 +103,7 @@ struct BlockLocations {
   SnapshotId snapshot = 0;
   bool captured = false;                        // its last block is a Capture
   std::optional<std::string> unstored_at = {};  // if that is not stored: Capture::writers
+  bool partly_stored = false;                   // but its first bytes are
 
   static void Fields(auto& a, auto& self) {
     a(self.file_length, self.block_size, self.under_construction, self.blocks, self.first_offset,

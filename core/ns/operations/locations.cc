@@ -54,6 +54,7 @@ absl::Status ResolveCapture(const kv::View& live, const FileRecord& file, Block*
   const bool stored = capture.has_value() && capture->stored();
   last->object = stored ? capture->block.object : Object();
   if (!stored) locations->unstored_at = capture.has_value() ? capture->writers : "";
+  locations->partly_stored = !stored && capture.has_value() && capture->stored_bytes > 0;
   return absl::OkStatus();
 }
 

@@ -44,7 +44,7 @@ class BlockSender {
   BlockSender(const SumFormat& format, uint64_t packet_bytes, BlockReader* reader, Stream* stream)
       : format_(format), packet_bytes_(packet_bytes), reader_(reader), stream_(stream) {}
 
-  // Accepts the read, and sends the bytes [begin, end).
+  // Accepts the read, and sends the bytes [begin, end). Finish must follow if they are all.
   absl::Status Send(uint64_t begin, uint64_t end, Counters* counters) {
     const uint64_t first_bytes =
         begin > 0 && end == reader_->bytes() ? kSmallPacketBytes : packet_bytes_;
@@ -60,6 +60,10 @@ class BlockSender {
       unsent_.clear();
       header_ = {.offset = piece_end, .sequence = header_.sequence + 1};
     }
+    return absl::OkStatus();
+  }
+
+  absl::Status Finish() {
     header_.last = true;
     transfer::AppendPacketHeader(header_, &unsent_);
     return stream_->Send({unsent_});
@@ -191,10 +195,16 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
                        Stream* stream) {
   ++services.counters->reads;
   const uint64_t length = request.length;
-  const uint64_t end = request.offset + length;
+  uint64_t end = request.offset + length;
   absl::StatusOr<BlockReader> reader = OpenBlock(services, request.block, request.token, end);
+  // A lost tail must not hide the bytes before it. The client gets those, and then an error.
+  absl::Status whole = reader.status();
+  if (absl::IsNotFound(whole) && end > request.offset) {
+    reader = OpenBlock(services, request.block, request.token, request.offset + 1);
+    if (reader.ok() && reader->bytes() > request.offset) end = std::min(end, reader->bytes());
+  }
   if (!reader.ok()) return Refuse(reader.status(), stream);
-  if (end < length || end > reader->bytes()) {
+  if (end < request.offset || end > reader->bytes()) {
     return Refuse(absl::OutOfRangeError(Concat(NameOf(request.block), " has ", reader->bytes(),
                                                " bytes. There are no ", length, " from ",
                                                request.offset, " on")),
@@ -210,8 +220,10 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
   if (length > 0) reader->Expect(begin, end, /*certain=*/end < reader->bytes());
-  JFS_RETURN_IF_ERROR(
-      BlockSender(format, packet_bytes, &*reader, stream).Send(begin, end, services.counters));
+  BlockSender sender(format, packet_bytes, &*reader, stream);
+  JFS_RETURN_IF_ERROR(sender.Send(begin, end, services.counters));
+  if (end < request.offset + length) return whole;
+  JFS_RETURN_IF_ERROR(sender.Finish());
   return stream->AwaitStatus(kStatusTimeout).status();
 }
 
