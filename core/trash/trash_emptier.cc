@@ -22,8 +22,7 @@ std::string SharedTrashOf(const std::string& directory) {
   return Concat(directory == "/" ? "" : directory, "/", kTrash);
 }
 
-// Returns the time that the leader has given to the last entry.
-std::optional<absl::Time> ReadClusterTime(const kv::View& rows) {
+std::optional<ns::CountersRecord> ReadCounters(const kv::View& rows) {
   std::string row;
   bool found = false;
   ns::CountersRecord counters;
@@ -31,7 +30,7 @@ std::optional<absl::Time> ReadClusterTime(const kv::View& rows) {
       !ns::DecodeRecord(row, &counters)) {
     return std::nullopt;
   }
-  return absl::FromUnixMillis(static_cast<int64_t>(counters.wall.value));
+  return counters;
 }
 
 }  // namespace
@@ -63,6 +62,7 @@ std::optional<TrashEmptier::Call> TrashEmptier::Tick(
 
 std::optional<TrashEmptier::Call> TrashEmptier::CallNext(absl::Time now) {
   if (steps_.empty()) {
+    listed_before_ = std::exchange(listed_, {});
     due_ = FindNextRound(now);
     if (deleted_ + made_ + refused_ > 0) {
       events_.push_back(
@@ -86,7 +86,8 @@ std::optional<TrashEmptier::Call> TrashEmptier::CallNext(absl::Time now) {
     case Step::Kind::kDelete:
       return Call{step.ns, ns::Operation(ns::Delete{.path = step.path, .recursive = true}), true};
     case Step::Kind::kCheckpoint: {
-      std::string name = NameCheckpoint(now, options_.zone);
+      std::string name =
+          NameCheckpoint(clock_behind_ ? std::max(now, cluster_time_) : now, options_.zone);
       if (step.attempt > 0) name += Concat("-", step.attempt);
       return Call{step.ns,
                   ns::Operation(ns::Rename2{.source = Concat(step.path, "/", kCurrent),
@@ -106,13 +107,18 @@ std::optional<TrashEmptier::Call> TrashEmptier::OnReply(absl::Time now,
   Step step = std::move(steps_.back());
   steps_.pop_back();
   const bool begins = step.kind == Step::Kind::kAskTime;
-  const std::optional<absl::Time> agreed = rows != nullptr ? ReadClusterTime(*rows) : std::nullopt;
-  if (!Take(std::move(step), reply) || !agreed || !CheckClock(now, *agreed, begins)) {
+  const std::optional<ns::CountersRecord> counters =
+      rows != nullptr ? ReadCounters(*rows) : std::nullopt;
+  if (counters.has_value()) {
+    cluster_time_ = absl::FromUnixMillis(static_cast<int64_t>(counters->wall.value));
+    log_time_ = absl::Milliseconds(counters->log_time_millis);
+  }
+  if (!counters || !Take(std::move(step), reply) || !CheckClock(now, cluster_time_, begins)) {
     steps_.clear();
     due_ = now + std::min(kPauseAfterFailure, options_.round_interval);
     return std::nullopt;
   }
-  if (begins) agreed_ = *agreed;
+  if (begins) agreed_ = clock_behind_ ? now : cluster_time_;
   return CallNext(now);
 }
 
@@ -152,6 +158,8 @@ bool TrashEmptier::Take(Step step, const node::ClientReply& reply) {
 // been set back.
 bool TrashEmptier::CheckClock(absl::Time now, absl::Time agreed, bool begins) {
   if (!begins && options_.bugs.Has(PlantedBug::kM01TrashClockCheckedOnce)) return true;
+  if (begins) clock_behind_ = agreed - now > options_.most_clock_error;
+  if (clock_behind_) return true;
   const absl::Duration error = begins ? absl::AbsDuration(agreed - now) : agreed - now;
   if (error <= options_.most_clock_error) return true;
   events_.push_back({Event::Severity::kWarning,
@@ -178,12 +186,23 @@ void TrashEmptier::TakeListing(const Step& step, const ns::Listing& listing) {
         steps_.push_back({Step::Kind::kListTrash, step.ns, path});
     } else if (entry->name == kCurrent) {
       steps_.push_back({Step::Kind::kCheckpoint, step.ns, step.path});
-    } else if (const auto time = ParseCheckpoint(entry->name, options_.zone);
-               time && (*time + std::max(options_.keep, least_keep_) < agreed_ ||
-                        options_.bugs.Has(PlantedBug::kM02TrashIgnoresAge))) {
+    } else if (HasExpired(*entry)) {
       steps_.push_back({Step::Kind::kDelete, step.ns, path});
     }
   }
+}
+
+bool TrashEmptier::HasExpired(const ns::FileStatus& checkpoint) {
+  const std::optional<absl::Time> time = ParseCheckpoint(checkpoint.name, options_.zone);
+  if (!time.has_value()) return false;
+  const absl::Duration keep = std::max(options_.keep, least_keep_);
+  if (*time + keep < agreed_ || options_.bugs.Has(PlantedBug::kM02TrashIgnoresAge)) return true;
+  if (!clock_behind_ || *time > cluster_time_) return false;
+  const absl::Duration since = listed_before_.try_emplace(checkpoint.id, log_time_).first->second;
+  listed_[checkpoint.id] = since;
+  // One entry can add this much log time that has passed before the listing.
+  constexpr absl::Duration kLogTimeLag = absl::Seconds(10);
+  return since + keep + kLogTimeLag < log_time_;
 }
 
 void TrashEmptier::TakeRefusal(Step step, const ns::Reply& reply) {

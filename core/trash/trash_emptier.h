@@ -2,6 +2,7 @@
 #define CORE_TRASH_TRASH_EMPTIER_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -25,6 +26,11 @@ namespace jfs::trash {
 //
 // This is a pure state machine. It makes one call at a time, like a client. It keeps nothing that
 // another leader would need: a round that is cut short is begun again.
+//
+// The cluster time never goes back. If this master's clock is behind it, then that clock is wrong,
+// or one was ahead earlier. A round assumes the worse of the two: it names checkpoints by the
+// cluster time, and deletes those that are old by the clock, or that it has known for long enough
+// in log time.
 class TrashEmptier {
  public:
   struct Options {
@@ -92,12 +98,18 @@ class TrashEmptier {
   bool Take(Step step, const node::ClientReply& reply);
   bool CheckClock(absl::Time now, absl::Time agreed, bool begins);
   void TakeListing(const Step& step, const ns::Listing& listing);
+  bool HasExpired(const ns::FileStatus& checkpoint);
   void TakeRefusal(Step step, const ns::Reply& reply);
 
   const Options options_;
   absl::Duration least_keep_;
   absl::Time due_;
-  absl::Time agreed_;        // at the beginning of this round; it decides what is old
+  absl::Time agreed_;          // at the beginning of this round; it decides what is old
+  bool clock_behind_ = false;  // in this round
+  absl::Time cluster_time_;    // at the last reply
+  absl::Duration log_time_;    // likewise
+  // The log time at which each checkpoint was first listed, while the clock is behind.
+  std::map<ns::InodeId, absl::Duration> listed_, listed_before_;
   std::vector<Step> steps_;  // the last one is under way; empty: there is no round
   uint64_t deleted_ = 0, made_ = 0, refused_ = 0;  // in this round
   std::vector<Event> events_;

@@ -158,6 +158,19 @@ TEST(TrashEmptierTest, AClockThatIsSetBackDuringARoundNamesNoCheckpoint) {
   EXPECT_THAT(trash.TakeLog(), HasSubstr("3600 s behind"));
 }
 
+TEST(TrashEmptierTest, GoesOnInLogTimeAfterAClockWasAhead) {
+  TrashWorld trash;
+  trash.world.wall = static_cast<uint64_t>(absl::ToUnixMillis(trash.now + absl::Hours(9000)));
+  trash.world.Make("/user/ /user/a/ /user/a/.Trash/ /user/a/.Trash/Current/");
+  trash.world.Make("/user/a/.Trash/Current/file");
+  for (int round = 0; round < 4; ++round) trash.Pass(kKeep);
+  EXPECT_THAT(trash.world.Tree(), HasSubstr("/file")) << "no log time has passed";
+  trash.world.elapsed_millis = 10'000;
+  for (int entry = 0; entry < 62; ++entry) trash.world.Run(ns::Advance{});
+  trash.Pass(kKeep);
+  EXPECT_EQ(trash.world.Tree(), "/user/ /user/a/ /user/a/.Trash/");
+}
+
 TEST(TrashEmptierTest, SaysWhyItCannotEmpty) {
   TrashWorld trash;
   trash.world.Make("/user/ /user/a/ /user/a/.Trash/ /user/a/.Trash/Current/");

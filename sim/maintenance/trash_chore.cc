@@ -127,7 +127,8 @@ void TrashChore::CheckCommitted() {
   const CommittedHistory& history = setting_.cluster->history();
   while (checked_ < history.last()) {
     const CommittedHistory::Entry& entry = history.at(++checked_);
-    cluster_time_ = std::max(cluster_time_, entry.wall);
+    cluster_time_.wall = std::max(cluster_time_.wall, entry.wall);
+    cluster_time_.log_millis += entry.elapsed_millis;
     for (const CommittedHistory::Command& one : entry.commands) {
       if (!one.changed || one.repeated) continue;
       const ns::Operation& operation = one.command.operation;
@@ -147,7 +148,9 @@ void TrashChore::CheckCommitted() {
       const std::string& path = std::get<ns::Delete>(operation).path;
       setting_.probes->Hit(Probe::kTrashEmptied);
       // Names have whole seconds.
-      const uint64_t age = cluster_time_.value - last_filled_[path].value;
+      const Time& filled = last_filled_[path];
+      const uint64_t age = std::max(cluster_time_.wall.value - filled.wall.value,
+                                    cluster_time_.log_millis - filled.log_millis);
       if (age < (kTrashSeconds - kClockErrorSeconds - 1) * 1000 || path.ends_with("mine") ||
           path.ends_with("/000101000000") || path.ends_with("/Current")) {
         Violate("trash",

@@ -12,7 +12,8 @@
 namespace jfs::sim {
 
 // Users put directories into their trash. From the first one on, each master runs a
-// trash::TrashEmptier. Violates if that deletes anything too early, by the time of the cluster.
+// trash::TrashEmptier. Violates if that deletes anything too early, by both the time of the
+// cluster and its log time.
 class TrashChore final : public Chore {
  public:
   using Chore::Chore;
@@ -25,9 +26,13 @@ class TrashChore final : public Chore {
   void CheckCommitted();
 
   uint64_t submitted_ = 0, checked_ = 0;
-  WallMillis cluster_time_;
-  std::map<std::string, uint64_t> waiting_;        // each Current, with the index that has made it
-  std::map<std::string, WallMillis> last_filled_;  // by the path of Current or of a checkpoint
+  struct Time {
+    WallMillis wall;
+    uint64_t log_millis = 0;
+  };
+  Time cluster_time_;
+  std::map<std::string, uint64_t> waiting_;  // each Current, with the index that has made it
+  std::map<std::string, Time> last_filled_;  // by the path of Current or of a checkpoint
 };
 
 }  // namespace jfs::sim

@@ -252,7 +252,7 @@ void Operator::RunActor(uint64_t feature, uint64_t number) {
   Dice dice(world_, DecisionKey::Of(6005, feature, number));
   world_->Trace("cli", Concat("uses ", name), Timeline::Kind::kCall);
   faults_.SetProcedure(name);
-  actor->Act({*production_, rack_->site(), faults_, clock_stepped_}, &dice);
+  actor->Act({*production_, rack_->site(), faults_}, &dice);
   faults_.SetProcedure("work");
 }
 

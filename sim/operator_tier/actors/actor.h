@@ -18,7 +18,6 @@ struct Production {
   Deployment& masters;
   const Site& site;
   const FaultPeriods& faults;
-  bool clock_stepped = false;  // at some time in this run
 
   ns::Reply Call(const MasterGroup::Plan& call) const;
   // Also throws if the call is refused.

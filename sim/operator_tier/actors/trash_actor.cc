@@ -15,8 +15,6 @@ class TrashActor final : public Actor {
     for (const std::string& name : cluster.List(kActorHome)) {
       if (name != ".Trash" && dice->Percent(60)) MoveToTrash(cluster, name);
     }
-    // A known defect (docs/plan.md): the emptier waits until its clock reaches the cluster time.
-    if (cluster.clock_stepped) return;
     if (dice->Percent(70)) AwaitEmptied(cluster);
   }
 
