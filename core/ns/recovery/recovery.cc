@@ -29,6 +29,12 @@ constexpr size_t kMaxFailureBytes = 1000;
 
 Reply NotPossible(std::string why) { return Refuse(Code::kRecoveryNotPossible, {std::move(why)}); }
 
+// Returns where a new lineage starts a count that others remember, so that they cannot mistake it
+// for the count of another cluster.
+uint64_t OriginOf(const State& state, uint64_t branch) {
+  return state.HasVersion(kVersion050) ? branch : 0;
+}
+
 // Ids contain the lineage, so the counters of a new one can start again.
 void StartLineage(uint16_t lineage, uint64_t skip, uint64_t branch, Transaction* tx) {
   State* const state = &tx->state();
@@ -38,7 +44,7 @@ void StartLineage(uint16_t lineage, uint64_t skip, uint64_t branch, Transaction*
   counters.next_inode = first.next_inode + skip;
   counters.next_block = first.next_block + skip;
   counters.next_stamp = first.next_stamp + skip;
-  if (state->HasVersion(kVersion050)) counters.event_offset = branch;
+  counters.event_offset = OriginOf(*state, branch);
   if (state->Bound()) counters.lineage_began_millis = counters.log_time_millis;
   tx->RestartEvents();
 }
@@ -327,8 +333,9 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   tx->WriteRecovery();
   tx->FollowOutbox();
   if (op.skip != 0) BeginBranch(tx, branch);
-  tx->SetAuthority(
-      {.fenced = op.fencing_token, .kept = op.mirror_on ? op.fencing_token : FencingToken()});
+  tx->SetAuthority({.epoch = OriginOf(state, branch),
+                    .fenced = op.fencing_token,
+                    .kept = op.mirror_on ? op.fencing_token : FencingToken()});
   return Reply{};
 }
 
@@ -348,7 +355,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();
   if (state.Bound()) BeginBranch(tx, skip);
-  tx->SetAuthority({});
+  tx->SetAuthority({.epoch = OriginOf(state, skip)});
   tx->FollowOutbox();
   return Reply{};
 }

@@ -22,7 +22,7 @@ struct AuthorityRecord {
   // nothing until Reinstate.
   bool superseded = false;
   bool mirror_lost = false;         // the other cluster has taken the mirror
-  uint64_t epoch = 0;               // how often the cluster was reinstated
+  uint64_t epoch = 0;               // its branch, plus how often it was reinstated
   FencingToken fenced = {};         // for the mirror that it was recovered from
   FencingToken kept = {};           // for the mirror that it writes now
   std::vector<StampGap> gaps = {};  // of the last few leaders, oldest first; to detect rollbacks
