@@ -172,6 +172,13 @@ TEST_F(BlockManagerTest, AnOldDataServerBlocksTheFinalization) {
   EXPECT_TRUE(check(ns::kNewestVersion).ok());
 }
 
+TEST_F(BlockManagerTest, APauseOfTheMasterHidesNoServerFromTheFinalization) {
+  Heartbeat("a");
+  manager_.servers().Expire(now_ + kSecond);
+  ASSERT_EQ(manager_.servers().Expire(now_ + DataServerRegistry::kSilence).size(), 1u);
+  EXPECT_TRUE(absl::IsUnavailable(manager_.CheckVersions()));
+}
+
 TEST_F(BlockManagerTest, OneServerThatReachesAVolumeMaintainsIt) {
   Heartbeat("a", {.number = 1, .readable = false});
   Heartbeat("b");

@@ -238,8 +238,8 @@ DataServerRegistry::Succession DataServerRegistry::SuccessionOf(std::string_view
 }
 
 void DataServerRegistry::Advance(Micros now) {
-  // Heartbeats can be lost while this process is paused.
-  if (now_ == Micros() || now > now_ + kSilence) listening_since_ = now;
+  // Heartbeats can be lost while this process is paused. Their timeout began before the pause.
+  if (now_ == Micros() || now > now_ + (kSilence - kSettling)) listening_since_ = now;
   now_ = std::max(now_, now);
 }
 

@@ -82,6 +82,20 @@ TEST_F(NameNodeServiceTest, AFinalizationWaitsForTheHeartbeats) {
   node_.Reply({.call = node_.commands[0].call, .reply = Done(9)});
 }
 
+TEST_F(NameNodeServiceTest, AnOldDataServerFailsAFinalization) {
+  node_.world.ReplaceRow(ns::MetaKey(ns::MetaRow::kLimits),
+                         ns::EncodeRecord(ns::SetLimits{.version = ns::kNewestVersion - 1}));
+  node_.world.Reopen();
+  blocks::DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
+  server.feature_level = ns::kNewestVersion - 1;
+  ASSERT_TRUE(services_.facts.block_manager.OnHeartbeat(server, Micros(1)).ok());
+  auto client = Client("root");
+  client->Submit(kClientProtocol, "finalizeUpgrade", ::hadoop::hdfs::FinalizeUpgradeRequestProto());
+  ASSERT_TRUE(Result(client.get()));
+  EXPECT_NE(results_[0].message.find("runs an older version"), std::string::npos);
+  EXPECT_EQ(node_.commands.size(), 0u);
+}
+
 TEST_F(NameNodeServiceTest, MsyncAnswersOnlyThePosition) {
   auto client = Client("alice");
   client->Submit(kClientProtocol, "msync", ::hadoop::hdfs::MsyncRequestProto());
