@@ -55,6 +55,7 @@ struct Visitor {
   std::string target;  // of its request, as it was sent
   std::string proof;   // for the header WWW-Authenticate of the answer, or empty
   bool asked = false;  // its request is whole and is being answered
+  bool takes_chunks = true;
   // Its socket is shut down: the library will notice and close it.
   bool dismissed = false;
 
@@ -188,6 +189,9 @@ MHD_Result QueueWorkersAnswer(Visitor* visitor) {
   visitor->answering = true;
   HttpExchange::Head head = visitor->exchange->TakeHead();
   if (!head.streams) return Queue(visitor->connection, std::move(head.response));
+  // Without chunks, only a length shows that the body of an error breaks off.
+  if (!visitor->takes_chunks && head.response.status >= 400)
+    head.length = head.response.body.size() + 1;
   constexpr size_t kPieceBytes = 64 << 10;
   return Queue(visitor->connection, std::move(head.response),
                MHD_create_response_from_callback(head.length.value_or(MHD_SIZE_UNKNOWN),
@@ -360,8 +364,8 @@ class StatusServer::Impl {
   }
 
   static MHD_Result OnRequest(void* self, MHD_Connection* connection, const char* url,
-                              const char* method, const char*, const char* piece, size_t* size,
-                              void**) {
+                              const char* method, const char* version, const char* piece,
+                              size_t* size, void**) {
     Visitor* const visitor = VisitorOf(connection);
     if (visitor->dismissed) return MHD_NO;
     if (visitor->exchange != nullptr) {
@@ -370,6 +374,7 @@ class StatusServer::Impl {
     }
     // Answering at the first call, with the headers in hand, means that a body is never read.
     visitor->asked = true;
+    visitor->takes_chunks = std::string_view(version) != MHD_HTTP_VERSION_1_0;
     return static_cast<Impl*>(self)->Route(visitor, url, method);
   }
 
@@ -485,6 +490,12 @@ class StatusServer::Impl {
 
   MHD_Result Route(Visitor* visitor, std::string_view path, std::string_view method) {
     HttpRequest request = ReadRequest(*visitor, method);
+    // The library would take the first one, and an upload could end early.
+    if (const auto length = request.headers.find("content-length");
+        length != request.headers.end() && length->second.find(',') != std::string::npos) {
+      return Queue(visitor->connection,
+                   {.status = MHD_HTTP_BAD_REQUEST, .body = "Send Content-Length only once.\n"});
+    }
     visitor->proof = Negotiate(options_.auth, &request);
     if (!MayPass(options_.auth, request)) {
       return Queue(visitor->connection, RequireAuthentication(options_.auth.negotiate != nullptr));

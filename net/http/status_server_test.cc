@@ -373,6 +373,21 @@ TEST_F(StatusServerUnderAttack, AStreamedErrorEndsAnUpload) {
   EXPECT_THAT(response, HasSubstr("Content-Length: 5")) << "it must not look complete";
 }
 
+TEST_F(StatusServerUnderAttack, AStreamedErrorBreaksOffWithoutChunks) {
+  Start(RouteToWork(
+      [](HttpExchange* exchange) { exchange->AnswerAndBreak({.status = 403, .body = "text"}); }));
+  Visitor visitor(port());
+  visitor.Send("GET /work HTTP/1.0\r\n\r\n");
+  EXPECT_THAT(visitor.Rest(), HasSubstr("Content-Length: 5"));
+}
+
+TEST_F(StatusServerUnderAttack, ARepeatedLengthIsRefused) {
+  Start(RouteToWork([](HttpExchange* exchange) { exchange->Answer({}); }));
+  Visitor visitor(port());
+  visitor.Send("PUT /work HTTP/1.1\r\nHost: m\r\nContent-Length: 0\r\nContent-Length: 0\r\n\r\n");
+  EXPECT_THAT(visitor.Rest(), HasSubstr("400 Bad Request"));
+}
+
 TEST_F(StatusServerUnderAttack, WorkerIsHeldBackUntilItsSilentClientIsClosed) {
   const auto sent = std::make_shared<std::promise<size_t>>();
   StatusServer::Options options = RouteToWork([sent](HttpExchange* exchange) {

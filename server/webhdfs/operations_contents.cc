@@ -82,9 +82,15 @@ OperationResult FailVisibly(const Call& call, const Failure& failure) {
 }
 
 OperationResult SendFile(const Call& call) {
-  JFS_ASSIGN_OR_FAIL(const auto opened,
-                     client::FileReader::Open(call.fs, call.request.path, /*verify=*/true));
-  client::FileReader& reader = *opened;
+  const auto opened = client::FileReader::Open(call.fs, call.request.path, /*verify=*/true);
+  if (!opened.ok()) {
+    // The length of an open file comes from data servers, whose failures are plain IOExceptions.
+    const Failure& why = opened.failure();
+    const bool unavailable = why.exception_class == "java.io.IOException" &&
+                             why.message != client::CannotEncrypt(call.request.path).message;
+    return unavailable ? FailVisibly(call, why) : why;
+  }
+  client::FileReader& reader = **opened;
   if (const std::string id = call.request.text(kFileIdParameter); !id.empty()) {
     JFS_ASSIGN_OR_FAIL(const auto status, call.fs->GetFileInfo(call.request.path));
     if (!status.has_value() || Concat(status->fileid()) != id)
