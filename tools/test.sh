@@ -39,7 +39,14 @@ step_determinism() {
 # sample SEEDS ARGUMENT...: the first seeds of a tier, or without --all a tenth of them.
 sample() { nice bazel-bin/sim/nssim "${@:2}" --seeds "1..$($all && echo "$1" || echo $(($1 / 10)))" --jobs 2; }
 
-# Campaigns take other seeds: `nssim --seeds A..B`.
+# fresh_sample SEEDS ARGUMENT...: the first seed derives from the sources, so each change tries other ones.
+fresh_sample() {
+  local first
+  first=$(find core sim -name '*.cc' -o -name '*.h' | LC_ALL=C sort | xargs cat | cksum | cut -d' ' -f1)
+  nice bazel-bin/sim/nssim "${@:2}" --seeds "$first..$((first + $1 - 1))" --jobs 2
+}
+
+# `nssim campaign` takes other seeds.
 step_simulator() {
   local nssim=(nice bazel-bin/sim/nssim)
   bazel_build //sim:nssim || return 1
@@ -55,6 +62,8 @@ step_simulator() {
   counted_once sample 2000 --tier slots
   counted sample 60 --tier retention
   counted sample 200 --tier operator
+  counted fresh_sample 20 --tier operator
+  counted fresh_sample 10
   counted_once sample 400000 raft
   counted "${nssim[@]}" check sim/testdata/scenarios/*.txt
   $all || return 0
