@@ -9,9 +9,10 @@
 import json
 import random
 import re
+import shutil
 
 import pytest
-from harness import run, wait_for
+from harness import SUPERUSER, run, wait_for
 from stock_session import BLOCK, HERE, connect, same  # noqa: F401
 
 TREE = f"{HERE}/tree"
@@ -132,6 +133,26 @@ def test_all_servers_lost(check, cluster, connect, store):
     client("mkdir", f"{HERE}/later")
     events = client.events(HERE + "/")
     check.that("only a recovery is a gap in the events", events.count("gap") == recovered and "path=/later," in "".join(events), events)
+
+
+def test_lost_tail(check, cluster, connect):
+    client = connect(cluster.start(masters=1, data_servers=1))
+    client.make_root(TREE)
+    client.write(f"{TREE}/f", 200_900)
+    client("truncate", f"{TREE}/f", 200_001)
+    stored = cluster.fs("-cat", "/tree/f").stdout
+    client.write(f"{TREE}/f", 10, begin="append", end="sync")
+    cluster("kill-data", 1)
+    client("snapshot", TREE, "s")
+    shutil.rmtree(cluster.directory / "data-1")
+    cluster("start")
+    path = "/tree/.snapshot/s/f"
+    stock = client.shell_command("-Ddfs.client.retry.window.base=1", "-cat", HERE + path)
+    for name, read in ("nameraft", cluster.fs("-cat", path)), ("Hadoop", run(*stock)):
+        check.that(f"{name} gets the stored bytes, and an error", read.stdout == stored and not read.ok, (len(read.stdout), read.stderr))
+    check.that("no checksum", not cluster.fs("-checksum", path).ok)
+    web = f"http://127.0.0.1:{cluster.files.setting('namespace.http.port')}/webhdfs/v1/tree/f?op=OPEN&user.name={SUPERUSER}"
+    check.prints("WebHDFS breaks its error off", "curl: (18)", run("curl", "-sSL", "--noproxy", "*", web))
 
 
 def test_only_live_data_stays(check, option, cluster, connect):

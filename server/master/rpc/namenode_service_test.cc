@@ -92,7 +92,7 @@ TEST_F(NameNodeServiceTest, AnOldDataServerFailsAFinalization) {
   auto client = Client("root");
   client->Submit(kClientProtocol, "finalizeUpgrade", ::hadoop::hdfs::FinalizeUpgradeRequestProto());
   ASSERT_TRUE(Result(client.get()));
-  EXPECT_NE(results_[0].message.find("runs an older version"), std::string::npos);
+  EXPECT_NE(results_[0].error.value().message.find("runs an older version"), std::string::npos);
   EXPECT_EQ(node_.commands.size(), 0u);
 }
 
