@@ -237,6 +237,11 @@ class Loader::Impl {
                  ". Clone a later moment, or raise namespace.mirror.retention-minutes of the "
                  "original first"));
     }
+    // The slots of an idle cluster expire although its position stays.
+    if (IsClone() && !feed_.suspicion().empty() && found.slot.floor.revision > sealed_->revision) {
+      return Fail(Concat("the mirror no longer retains the objects that this clone was loading (",
+                         feed_.suspicion(), "). Start the clone again"));
+    }
     if (!IsClone() && !destination_.IsSameSeal(fence, *sealed_)) {
       return Fail(Concat("the mirror has been claimed by cluster ", fence.cluster,
                          " while this cluster was loading it. The fence was: ",
