@@ -136,7 +136,7 @@ def test_all_servers_lost(check, cluster, connect, store):
 
 
 def test_lost_tail(check, cluster, connect):
-    client = connect(cluster.start(masters=1, data_servers=1))
+    client = connect(cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=1))
     client.make_root(TREE)
     client.write(f"{TREE}/f", 200_900)
     client("truncate", f"{TREE}/f", 200_001)
@@ -145,6 +145,7 @@ def test_lost_tail(check, cluster, connect):
     cluster("kill-data", 1)
     client("snapshot", TREE, "s")
     shutil.rmtree(cluster.directory / "data-1")
+    (cluster.directory / "data-1").mkdir()
     cluster("start")
     path = "/tree/.snapshot/s/f"
     stock = client.shell_command("-Ddfs.client.retry.window.base=1", "-cat", HERE + path)
