@@ -14,6 +14,7 @@ namespace jfs::trash {
 namespace {
 
 constexpr char kHomes[] = "/user", kTrash[] = ".Trash", kCurrent[] = "Current";
+constexpr char kUndated[] = "Current-undated";
 constexpr absl::Duration kPauseAfterFailure = absl::Minutes(1);
 constexpr uint32_t kMostAttempts = 1000;
 constexpr uint64_t kMostRefusalsTold = 10;
@@ -86,11 +87,10 @@ std::optional<TrashEmptier::Call> TrashEmptier::CallNext(absl::Time now) {
     case Step::Kind::kDelete:
       return Call{step.ns, ns::Operation(ns::Delete{.path = step.path, .recursive = true}), true};
     case Step::Kind::kCheckpoint: {
-      std::string name =
-          NameCheckpoint(clock_behind_ ? std::max(now, cluster_time_) : now, options_.zone);
+      std::string name = clock_behind_ ? kUndated : NameCheckpoint(now, options_.zone);
       if (step.attempt > 0) name += Concat("-", step.attempt);
       return Call{step.ns,
-                  ns::Operation(ns::Rename2{.source = Concat(step.path, "/", kCurrent),
+                  ns::Operation(ns::Rename2{.source = Concat(step.path, "/", step.after),
                                             .target = Concat(step.path, "/", name)}),
                   true};
     }
@@ -178,14 +178,15 @@ void TrashEmptier::TakeListing(const Step& step, const ns::Listing& listing) {
   for (auto entry = listing.entries.rbegin(); entry != listing.entries.rend(); ++entry) {
     if (entry->type != ns::FileType::kDirectory) continue;
     const std::string path = Concat(step.path, "/", entry->name);
+    const bool undated = entry->name.starts_with(kUndated);
     if (step.kind == Step::Kind::kListUsers) {
       steps_.push_back({Step::Kind::kListTrash, step.ns, Concat(path, "/", kTrash)});
     } else if (step.kind == Step::Kind::kListShared) {
       // A home directory can have both kinds of trash.
-      if (entry->name != kCurrent && !ParseCheckpoint(entry->name, options_.zone))
+      if (entry->name != kCurrent && !undated && !ParseCheckpoint(entry->name, options_.zone))
         steps_.push_back({Step::Kind::kListTrash, step.ns, path});
-    } else if (entry->name == kCurrent) {
-      steps_.push_back({Step::Kind::kCheckpoint, step.ns, step.path});
+    } else if (entry->name == kCurrent || (undated && !clock_behind_)) {
+      steps_.push_back({Step::Kind::kCheckpoint, step.ns, step.path, entry->name});
     } else if (HasExpired(*entry)) {
       steps_.push_back({Step::Kind::kDelete, step.ns, path});
     }
@@ -193,7 +194,9 @@ void TrashEmptier::TakeListing(const Step& step, const ns::Listing& listing) {
 }
 
 bool TrashEmptier::HasExpired(const ns::FileStatus& checkpoint) {
-  const std::optional<absl::Time> time = ParseCheckpoint(checkpoint.name, options_.zone);
+  const std::optional<absl::Time> time = checkpoint.name.starts_with(kUndated)
+                                             ? cluster_time_
+                                             : ParseCheckpoint(checkpoint.name, options_.zone);
   if (!time.has_value()) return false;
   const absl::Duration keep = std::max(options_.keep, least_keep_);
   if (*time + keep < agreed_ || options_.bugs.Has(PlantedBug::kM02TrashIgnoresAge)) return true;

@@ -27,10 +27,9 @@ namespace jfs::trash {
 // This is a pure state machine. It makes one call at a time, like a client. It keeps nothing that
 // another leader would need: a round that is cut short is begun again.
 //
-// The cluster time never goes back. If this master's clock is behind it, then that clock is wrong,
-// or one was ahead earlier. A round assumes the worse of the two: it names checkpoints by the
-// cluster time, and deletes those that are old by the clock, or that it has known for long enough
-// in log time.
+// The cluster time never goes back. If this master's clock is behind it, either may be wrong, so a
+// checkpoint gets a name without a date. It is deleted once this object has known it for long
+// enough in log time, or renamed like Current once the two agree again.
 class TrashEmptier {
  public:
   struct Options {
@@ -87,7 +86,7 @@ class TrashEmptier {
     Kind kind = Kind::kAskTime;
     ns::NamespaceId ns = 0;
     std::string path = {};
-    std::string after = {};     // where a listing goes on
+    std::string after = {};     // where a listing goes on, or the name that becomes a checkpoint
     uint32_t attempt = 0;       // to find a free name for a checkpoint
     ns::InodeId last_zone = 0;  // where their listing goes on
   };

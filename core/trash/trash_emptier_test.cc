@@ -171,6 +171,18 @@ TEST(TrashEmptierTest, GoesOnInLogTimeAfterAClockWasAhead) {
   EXPECT_EQ(trash.world.Tree(), "/user/ /user/a/ /user/a/.Trash/");
 }
 
+TEST(TrashEmptierTest, DeletesNothingEarlyAfterTheOnlyClockWasBehind) {
+  TrashWorld trash;
+  trash.Pass(kKeep);
+  trash.Pass(-absl::Hours(8));
+  trash.world.Run(ns::Mkdirs{"/user/a/.Trash/Current/file"});
+  trash.Pass(3 * kKeep);
+  trash.Pass(absl::Hours(8));
+  EXPECT_THAT(trash.world.Tree(), HasSubstr("/file"));
+  trash.Pass(2 * kKeep);
+  EXPECT_EQ(trash.world.Tree(), "/user/ /user/a/ /user/a/.Trash/");
+}
+
 TEST(TrashEmptierTest, SaysWhyItCannotEmpty) {
   TrashWorld trash;
   trash.world.Make("/user/ /user/a/ /user/a/.Trash/ /user/a/.Trash/Current/");
