@@ -427,6 +427,7 @@ BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const n
   token.object = block.object;
   token.policy = CachePolicyOf(policy);
   token.bytes = std::min(block.bytes, block.object.bytes);
+  token.partial = !open && token.bytes < block.bytes;
   const auto tag = volume_tags_.find(block.object.volume);
   if (tag != volume_tags_.end()) token.volume = tag->second;
   return token;

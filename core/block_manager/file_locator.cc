@@ -29,22 +29,16 @@ std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
   return servers;
 }
 
-// The pipeline that a past state names is gone, or has other bytes by now. Bytes that count in the
-// file's length, but are not stored, become a block without locations: readers get an error there
-// instead of an early end of the file.
-ns::BlockLocations WithStoredBytesOnly(ns::BlockLocations file) {
+// The pipeline that a past state names is gone, or has other bytes by now. So its block counts as
+// complete, and readers get an error after the stored bytes. It must stay one block: Java keeps its
+// offset within a block when it asks for the locations again.
+ns::BlockLocations WithoutPipeline(ns::BlockLocations file) {
   file.last_block_complete = true;
   if (!file.last_block.has_value()) return file;
-  ns::Block stored = *file.last_block, missing = stored;
-  file.file_length += stored.bytes;
-  stored.bytes = std::min(stored.bytes, stored.object.bytes);
-  missing.bytes -= stored.bytes;
-  missing.object = {};
-  file.last_block = missing.bytes > 0 ? missing : stored;
-  if (!file.blocks.empty() && file.blocks.back().id == stored.id) {
+  file.file_length += file.last_block->bytes;
+  if (!file.blocks.empty() && file.blocks.back().id == file.last_block->id) {
     file.blocks.pop_back();
-    if (stored.bytes > 0) file.blocks.push_back(stored);
-    if (missing.bytes > 0) file.blocks.push_back(missing);
+    if (file.last_block->bytes > 0) file.blocks.push_back(*file.last_block);
   }
   return file;
 }
@@ -57,7 +51,7 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
   const ns::Block last = file.last_block.value_or(ns::Block());
   const bool open = file.under_construction && !file.last_block_complete;
   if (open && manager.cluster_mode().kind == ns::ClusterMode::Kind::kPast) {
-    return LocateFile(manager, ns, WithStoredBytesOnly(file), writers, reader, locations);
+    return LocateFile(manager, ns, WithoutPipeline(file), writers, reader, locations);
   }
   // All of the last block is stored, and its writer has not gone on yet.
   const bool stored = open && writers == "" && last.object.exists();

@@ -11,6 +11,7 @@ namespace jfs::blocks {
 namespace {
 
 constexpr uint8_t kTokenVersion = 2, kSnapshotTokenVersion = 3;
+constexpr uint8_t kCompleteBlock = 0, kOpenBlock = 1, kPartialBlock = 2;
 
 }  // namespace
 
@@ -27,7 +28,7 @@ std::string EncodeBlockToken(const BlockToken& token) {
   out.U64(token.cluster);
   out.Varint(token.ns);
   out.Varint(token.file_id);
-  out.Bool(token.open);
+  out.U8(token.open ? kOpenBlock : token.partial ? kPartialBlock : kCompleteBlock);
   if (token.open) out.Varint(token.generation_stamp);
   ns::Object::WholeFields(OutArchive(&out), token.object);
   if (!token.object.exists()) return bytes;
@@ -46,7 +47,10 @@ std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
   token.cluster = in.U64();
   token.ns = static_cast<ns::NamespaceId>(in.VarintUpTo(UINT32_MAX));
   token.file_id = in.Varint();
-  token.open = in.Bool();
+  const uint8_t state = in.U8();
+  if (state > kPartialBlock) return std::nullopt;
+  token.open = state == kOpenBlock;
+  token.partial = state == kPartialBlock;
   if (token.open) token.generation_stamp = in.Varint();
   ns::Object::WholeFields(InArchive(&in), token.object);
   if (token.object.exists()) {

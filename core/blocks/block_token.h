@@ -27,6 +27,7 @@ struct BlockToken {
   ns::StoragePolicy policy = ns::StoragePolicy::kNone;
   // If set, the block is read as this snapshot has it. Without an object, it is an ns::Capture.
   ns::SnapshotId snapshot = 0;
+  bool partial = false;  // it is not open, and has more than `bytes`, which are not stored
   friend bool operator==(const BlockToken&, const BlockToken&) = default;
 };
 

@@ -244,7 +244,10 @@ void Users::VerifyReadOnly() const {
   Verify();
   for (const auto& [path, file] : files_) {
     // Its length was reported for a snapshot, and a clone has only the stored bytes.
-    if (file.open() && file.in_snapshot && absl::IsUnavailable(Read(path).status())) continue;
+    if (file.open() && file.in_snapshot && !Read(path).ok()) {
+      VerifyStoredBytes(path, {.synced = file.synced, .stored_bytes = file.closed_bytes});
+      continue;
+    }
     if (file.open()) ReadAtLeast(path, file.synced.substr(0, file.closed_bytes));
   }
 }

@@ -156,6 +156,26 @@ def test_lost_tail(check, cluster, connect):
     check.prints("WebHDFS breaks its error off", "curl: (18)", run("curl", "-sSL", "--noproxy", "*", web))
 
 
+def test_a_stream_outlasts_recovery_mode(check, cluster, connect):
+    client = connect(cluster.start("namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1, flags=["--mirror-dir"]))
+    path = f"{HERE}/f"
+    client.write(path, 1000)
+    stored = cluster.fs("-cat", "/f").stdout
+    client.write(path, 700, begin="append", end="sync")
+    client("open", path)
+    synced = client("read", path)
+    cluster.wait_for_synced(60)
+    cluster("kill", 1)
+    cluster.files.wipe()
+    cluster.recover(120)
+    wait_for("the stored bytes", lambda: cluster.fs("-cat", "/f").stdout == stored, 90)
+    check.that("no checksum of a part", not cluster.fs("-checksum", "/f").ok)
+    client("open", path)
+    cluster.end_recovery()
+    wait_for("the lease recovery", lambda: client("recover", path), pause=1)
+    check.that("the stream gives the synced bytes", client("read", path) == synced)
+
+
 def test_only_live_data_stays(check, option, cluster, connect):
     def objects():
         return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file()}

@@ -175,6 +175,10 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
                                               ns::BlockId block, uint64_t generation_stamp,
                                               uint64_t wanted_bytes) {
   JFS_RETURN_IF_ERROR(context.CheckToken(token));
+  if (token.partial && wanted_bytes > token.bytes) {
+    return absl::NotFoundError(
+        Concat("only the first ", token.bytes, " bytes of block ", block, " are stored"));
+  }
   if (token.snapshot != 0) return OfSnapshot(context, token, block, generation_stamp, wanted_bytes);
   std::optional<Replica> replica;
   // Replicas of a block that was closed are left over.

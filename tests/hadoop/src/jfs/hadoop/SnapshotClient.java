@@ -31,6 +31,7 @@ import org.apache.hadoop.util.ToolRunner;
 public final class SnapshotClient {
   private final Configuration conf = new HdfsConfiguration();
   private final Map<Path, HdfsDataOutputStream> streams = new HashMap<>();
+  private final Map<Path, InputStream> readers = new HashMap<>();
   private final Map<Path, DFSInotifyEventInputStream> watches = new HashMap<>();
   private RandomWriters writers;
 
@@ -66,6 +67,9 @@ public final class SnapshotClient {
       }
       case "sync" -> streams.get(path).hsync(EnumSet.of(HdfsDataOutputStream.SyncFlag.UPDATE_LENGTH));
       case "close" -> streams.remove(path).close();
+      case "open" -> readers.put(path, fs.open(path));
+      case "read" -> result = readers.remove(path).readAllBytes();
+      case "recover" -> result = fs.recoverLease(path);
       case "closed" -> result = fs.isFileClosed(path);
       case "truncate" -> fs.truncate(path, Long.parseLong(words[0]));
       case "mkdir" -> fs.mkdirs(path);
