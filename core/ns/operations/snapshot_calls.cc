@@ -230,7 +230,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
   if (known == tx->snapshots().roots().end())
     return Refuse(Code::kNotSnapshottable, {at.path.text()});
   // The new snapshot is taken before the oldest goes.
-  const uint32_t limit = tx->limits().max_snapshots;
+  uint64_t limit = tx->limits().max_snapshots;
+  if (tx->state().HasVersion(kVersion050))
+    limit = std::min<uint64_t>(limit, SnapshotTable::kMaxSnapshots / 2);
   if (op.schedule.every_seconds != 0 && (op.schedule.keep == 0 || op.schedule.keep >= limit))
     return Refuse(Code::kUnfitSchedule, {absl::StrCat(limit)});
   // Configuration management repeats the call, which must not push out older snapshots.

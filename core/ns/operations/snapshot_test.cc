@@ -288,6 +288,7 @@ TEST_F(SnapshotTest, OneDirectoryLeavesSnapshotsForTheOthers) {
   int taken = 0;
   while (world_.Run(CreateSnapshot{"/d", absl::StrCat(taken)}).code == Code::kOk) ++taken;
   EXPECT_EQ(taken, 32'768);
+  EXPECT_EQ(world_.Run(ScheduleSnapshots{"/d", {1, 32'768}}).code, Code::kUnfitSchedule);
   Do(AllowSnapshots{"/out"});
   Do(CreateSnapshot{"/out", "a"});
 }
