@@ -166,7 +166,7 @@ void AddCampaignOptions(CLI::App* app, Arguments* in) {
   app->add_option("--dir", options.directory, "keeps the results; a later campaign goes on there")
       ->required();
   app->add_option("--hours", options.hours, "0 only replays the open failures")
-      ->check(CLI::NonNegativeNumber);
+      ->check(CLI::Range(0.0, 10000.0));
   app->add_option("--jobs", options.jobs, "processes at a time")->check(CLI::Range(1, 256));
   app->add_option("--tier", in->tiers, "only these tiers: operator,ots")
       ->delimiter(',')

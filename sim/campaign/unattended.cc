@@ -1,5 +1,9 @@
 #include "sim/campaign/unattended.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -7,6 +11,7 @@
 #include <map>
 #include <ostream>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_format.h"
 
 #include "core/base/concat.h"
@@ -34,6 +39,7 @@ class UnattendedCampaign {
     JFS_RETURN_IF_ERROR(Load());
     JFS_RETURN_IF_ERROR(ReplayOpenGroups());
     JFS_RETURN_IF_ERROR(Save());
+    out_ << "going on with seed " << ledger_.next_seed << std::endl;
     std::map<Tier, double> charged;  // seconds, divided by the tier's preference
     while (!IsOver()) {
       const Tier tier =
@@ -43,7 +49,7 @@ class UnattendedCampaign {
                        (tier == Tier::kOperator ? kPreference : 1);
     }
     const uint64_t open = ledger_.CountOpenGroups();
-    out_ << open << " open groups of failures; see " << PathOf("index.html") << "\n"
+    out_ << "open groups of failures: " << open << "; see " << PathOf("index.html") << "\n"
          << passed_ << " passed, " << failed_ << " failed" << std::endl;
     return open == 0 ? 0 : 1;
   }
@@ -56,16 +62,14 @@ class UnattendedCampaign {
   std::string PathOf(const std::string& name) const { return options_.directory + "/" + name; }
 
   absl::Status Load() {
-    std::error_code error;
-    std::filesystem::create_directories(options_.directory, error);
-    if (error) return absl::ErrnoToStatus(error.value(), "cannot create " + options_.directory);
     const std::string file = PathOf("ledger.tsv");
     const absl::StatusOr<std::string> text = ReadText(file);
-    if (!text.ok()) return absl::IsNotFound(text.status()) ? absl::OkStatus() : text.status();
+    if (absl::IsNotFound(text.status()) && options_.hours > 0) return absl::OkStatus();
+    JFS_RETURN_IF_ERROR(text.status());
     absl::StatusOr<Ledger> parsed = ParseLedger(*text);
     if (!parsed.ok()) {
-      return absl::InvalidArgumentError(
-          Concat(file, ": ", parsed.status().message(), ". Remove it, or use another directory"));
+      return absl::InvalidArgumentError(Concat(file, ": ", parsed.status().message(),
+                                               ". Remove the file, or use another directory"));
     }
     ledger_ = *std::move(parsed);
     return absl::OkStatus();
@@ -94,6 +98,10 @@ class UnattendedCampaign {
       JFS_ASSIGN_OR_RETURN(const CampaignOptions plan, PlanSeeds(group.tier, group.seed, 1));
       group.open = !RunCampaign(plan, discarded_).failures.empty();
       Report(group.open ? "known" : "gone", name);
+      ++(group.open ? failed_ : passed_);
+      // The last campaign may have been interrupted before this.
+      if (group.open && !std::filesystem::exists(PathOf(name + ".html")))
+        JFS_RETURN_IF_ERROR(Explain(plan.run, {name}));
     }
     return absl::OkStatus();
   }
@@ -136,7 +144,7 @@ class UnattendedCampaign {
       const Explanation how{.shrunk_file = PathOf(names[task] + ".txt"),
                             .shrink_seconds = options_.shrink_seconds,
                             .page_file = PathOf(names[task] + ".html"),
-                            .stopped = [this] { return IsOver(); }};
+                            .stopped = options_.stopped};
       return MessageOf(ExplainRun(scenarios[task], how, discarded_).status());
     };
     pool.done = [&](uint64_t task, const std::optional<std::string>& error) {
@@ -151,7 +159,8 @@ class UnattendedCampaign {
   void Report(const char* state, const std::string& name) {
     const Ledger::Group& group = ledger_.groups.at(name);
     out_ << state << " " << name << ", seed " << group.seed << ": " << group.violation.oracle
-         << ": " << group.violation.text << std::endl;
+         << ": " << group.violation.text << "\n  replay: nssim play " << PathOf(name + ".txt")
+         << " --trace" << std::endl;
   }
 
   const UnattendedOptions& options_;
@@ -165,6 +174,14 @@ class UnattendedCampaign {
 }  // namespace
 
 absl::StatusOr<int> RunUnattended(const UnattendedOptions& options, std::ostream& out) {
+  std::error_code error;
+  std::filesystem::create_directories(options.directory, error);
+  if (error) return absl::ErrnoToStatus(error.value(), "cannot create " + options.directory);
+  const int lock = open(options.directory.c_str(), O_RDONLY | O_CLOEXEC);
+  if (lock < 0) return absl::ErrnoToStatus(errno, "cannot open " + options.directory);
+  const absl::Cleanup unlock = [lock] { close(lock); };
+  if (flock(lock, LOCK_EX | LOCK_NB) != 0)
+    return absl::ErrnoToStatus(errno, "another campaign seems to use " + options.directory);
   return UnattendedCampaign(options, out).Run();
 }
 
