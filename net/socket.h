@@ -13,22 +13,11 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
+#include "core/net/host_port.h"
 #include "os/unique_fd.h"
 
 // TCP sockets, non-blocking and closed on exec. All of net uses them.
 namespace jfs::net {
-
-// "emr-header-1:8103"; an IPv6 address stands in brackets, as in "[::1]:8103".
-struct HostPort {
-  std::string host;
-  uint16_t port = 0;
-  std::string ToString() const;
-  friend auto operator<=>(const HostPort&, const HostPort&) = default;
-};
-// Parses text from outside. InvalidArgument quotes it.
-absl::StatusOr<HostPort> ParseHostPort(std::string_view text);
-// Parses "host:port,host:port". The list must not be empty.
-absl::StatusOr<std::vector<HostPort>> ParseAddresses(std::string_view text);
 
 // A socket address of either family.
 struct Endpoint {

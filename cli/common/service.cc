@@ -15,8 +15,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "net/comma_list.h"
-#include "net/master_list.h"
+#include "core/net/comma_list.h"
+#include "core/net/master_list.h"
 #include "net/security/kerberos.h"
 #include "os/system_names.h"
 #include "server/daemon/exposure.h"

@@ -15,7 +15,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/digest/digest.h"
-#include "net/comma_list.h"
+#include "core/net/comma_list.h"
 #include "net/security/cipher.h"
 #include "net/security/digest_layer.h"
 

@@ -11,7 +11,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "net/master_list.h"
+#include "core/net/master_list.h"
 #include "os/posix.h"
 #include "server/daemon/config_reader.h"
 

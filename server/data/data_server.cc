@@ -119,12 +119,9 @@ absl::Status DataServer::Open(const Config& config) {
       },
       std::bind_front(&DataServer::OnHeartbeat, this));
   JFS_RETURN_IF_ERROR(parts.node->Start());
-  parts.chooser =
-      std::make_unique<LeaderChooser>(masters, parts.masters.get(), parts.node->context());
-  if (!parts.node->context().tasks->Repeat(
-          "choose a leader", [] { return 2 * kSecond; },
-          [&parts] { return parts.chooser->Choose(); }))
-    return absl::ResourceExhaustedError("cannot start a thread");
+  parts.chooser = std::make_unique<blocks::LeaderChooser>(masters_.get(), parts.masters.get(),
+                                                          parts.node->context());
+  JFS_RETURN_IF_ERROR(parts.chooser->Start());
   JFS_RETURN_IF_ERROR(heartbeats_->Follow());
   Publish();
   spdlog::info(

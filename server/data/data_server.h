@@ -10,13 +10,13 @@
 #include "absl/status/statusor.h"
 
 #include "core/data_node/data_node.h"
+#include "core/data_node/leader_chooser.h"
 #include "net/event_loop.h"
 #include "net/http/status_server.h"
 #include "server/daemon/program.h"
 #include "server/data/config/config.h"
 #include "server/data/heartbeats.h"
 #include "server/data/ipc_port.h"
-#include "server/data/leader_chooser.h"
 #include "server/data/master_client.h"
 #include "server/data/master_file.h"
 #include "server/data/posix_disk.h"
@@ -58,7 +58,7 @@ class DataServer : public daemon::Daemon {
     std::vector<std::unique_ptr<PosixDisk>> disks;  // for replicas, and for the cache
     std::unique_ptr<MasterClient> masters;
     std::unique_ptr<blocks::DataNode> node;
-    std::unique_ptr<LeaderChooser> chooser;
+    std::unique_ptr<blocks::LeaderChooser> chooser;
     std::shared_ptr<BlockTokenVerifier> verifier;
     Services services;
     std::unique_ptr<DataPort> data;

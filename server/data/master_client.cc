@@ -10,8 +10,6 @@
 namespace jfs::data_server {
 namespace {
 
-// HDFS clients wait 65 s for the end of a block, and storing it takes a part of that.
-constexpr Duration kCallTimeout = 30 * kSecond;
 constexpr size_t kMostIdleClients = 32;
 
 }  // namespace
@@ -23,6 +21,15 @@ MasterClient::MasterClient(rpc::IpcClient::Options options) : options_(std::move
 std::optional<MasterClient::Leader> MasterClient::last_leader() {
   const std::lock_guard lock(mutex_);
   return last_leader_;
+}
+
+std::unique_ptr<blocks::LeaderClient> MasterClient::PinnedTo(const net::HostPort& address,
+                                                             Duration timeout) {
+  rpc::IpcClient::Options only = options_;
+  only.addresses = {address};
+  only.masters = nullptr;
+  only.give_up_after = timeout;
+  return std::make_unique<MasterClient>(std::move(only));
 }
 
 std::unique_ptr<rpc::IpcClient> MasterClient::TakeClient() {

@@ -7,25 +7,20 @@
 #include <utility>
 #include <vector>
 
-#include "core/data_node/store/master_link.h"
+#include "core/data_node/leader_chooser.h"
 #include "net/hdfs/rpc/ipc_client.h"
 
 namespace jfs::data_server {
 
 // Calls the leader of the masters over Hadoop RPC (docs/internals/formats/jindo-protocol.md).
-class MasterClient final : public blocks::Masters {
+class MasterClient final : public blocks::LeaderClient {
  public:
   // `options` has all masters, and a user that is a superuser for them. Its timeout is cut to 30
   // seconds.
   explicit MasterClient(rpc::IpcClient::Options options);
 
-  // Who has answered the last successful call.
-  struct Leader {
-    net::HostPort address;
-    net::MasterSet announced;
-  };
-  std::optional<Leader> last_leader();
-
+  std::optional<Leader> last_leader() override;
+  std::unique_ptr<LeaderClient> PinnedTo(const net::HostPort& address, Duration timeout) override;
   absl::StatusOr<blocks::MasterResponse> Call(const blocks::MasterRequest& request) override;
 
  private:

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "net/master_list.h"
+#include "core/net/master_list.h"
 
 namespace jfs::data_server {
 

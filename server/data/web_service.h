@@ -10,9 +10,9 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
+#include "core/net/master_list.h"
 #include "net/http/status_server.h"
 #include "net/jindo/proto/jindo.pb.h"
-#include "net/master_list.h"
 #include "server/data/config/config.h"
 #include "server/webhdfs/gateway.h"
 

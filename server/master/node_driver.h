@@ -12,10 +12,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/net/master_list.h"
+#include "core/net/stall_detector.h"
 #include "core/node/node.h"
 #include "core/node/perform.h"
 #include "net/event_loop.h"
-#include "net/master_list.h"
 #include "net/peer/peer_transport.h"
 #include "net/resolver.h"
 #include "server/master/audit/audit_log.h"
@@ -25,7 +26,6 @@
 #include "server/master/open_calls.h"
 #include "server/master/rpc/forwarding_link.h"
 #include "server/master/rpc/node_client.h"
-#include "server/master/rpc/stall_detector.h"
 #include "server/master/rpc/write_shares.h"
 #include "server/master/status/mirror_status.h"
 #include "storage/meta_directory.h"
@@ -146,7 +146,7 @@ class NodeDriver final : public NodeClient,
       std::make_shared<net::MasterList>(std::vector<net::HostPort>());
   OpenCalls calls_;
   WriteShares write_shares_;
-  StallDetector stalls_{net::EventLoop::Now()};
+  net::StallDetector stalls_{net::EventLoop::Now()};
   Micros deadline_;  // of the next step without inputs
   net::EventLoop::TimerId timer_;
   std::optional<ClusterId> cluster_;  // unset while the node reads its log

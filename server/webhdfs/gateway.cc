@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "core/net/master_list.h"
 #include "core/ns/api/path.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/hdfs/rpc/ipc_errors.h"
-#include "net/master_list.h"
 #include "server/webhdfs/answers.h"
 #include "server/webhdfs/fsck_page.h"
 #include "server/webhdfs/operations.h"

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "core/base/concat.h"
-#include "net/comma_list.h"
+#include "core/net/comma_list.h"
 #include "net/event_loop.h"
 #include "net/hdfs/rpc/delegation_token.h"
 #include "net/socket.h"

@@ -3,39 +3,37 @@
 
 #include <atomic>
 #include <memory>
+#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/s3/mirror_store.h"
 #include "core/s3/store.h"
 #include "storage/mirror/mirror_store.h"
 #include "storage/s3/s3_store.h"
 
 namespace jfs::storage {
 
-// A mirror in a service with the S3 protocol. The condition of a create is `If-None-Match: *`, and
-// `x-oss-forbid-overwrite: true` for an oss:// address.
+// An s3::MirrorStore over HTTP.
 class BucketMirrorStore final : public MirrorStore {
  public:
   // Does not connect. Errors are those of OpenBucket.
   static absl::StatusOr<std::unique_ptr<BucketMirrorStore>> Open(S3Options options);
 
-  mirror::ObjectOutcome Execute(const mirror::ObjectRequest& request) override;
+  mirror::ObjectOutcome Execute(const mirror::ObjectRequest& request) override {
+    return store_.Execute(request);
+  }
   void Cancel() override { cancelled_ = true; }
 
  private:
-  BucketMirrorStore(std::unique_ptr<s3::Store> store, s3::Header condition)
-      : store_(std::move(store)), condition_(std::move(condition)) {}
+  BucketMirrorStore(std::unique_ptr<s3::Store> bucket, std::string_view uri)
+      : bucket_(std::move(bucket)),
+        store_(&bucket_->client(), uri, [this] { return cancelled_.load(); }) {}
 
-  s3::Outcome Call(const s3::Action& action);
-  mirror::ObjectOutcome Create(const mirror::ObjectRequest& request);
-  mirror::ObjectOutcome Read(const mirror::ObjectRequest& request);
-  absl::Status List(const mirror::ObjectRequest& request, mirror::ObjectOutcome* out);
-  absl::Status Delete(const mirror::ObjectRequest& request);
-
-  const std::unique_ptr<s3::Store> store_;
-  const s3::Header condition_;
+  const std::unique_ptr<s3::Store> bucket_;
+  s3::MirrorStore store_;
   std::atomic<bool> cancelled_ = false;
 };
 

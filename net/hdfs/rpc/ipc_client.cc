@@ -18,9 +18,6 @@ namespace {
 
 constexpr char kObserverRetryClass[] = "org.apache.hadoop.ipc.ObserverRetryOnActiveException";
 constexpr uint64_t kVersion = 1;  // of every protocol on the client port
-// Without an answer for this long, a client also tries masters that were removed. A restored
-// cluster may have their addresses.
-constexpr Duration kTryRemovedAfter = 5 * kSecond;
 
 uint64_t RandomSeed() {
   uint64_t seed = 0;
@@ -37,9 +34,10 @@ std::string RandomClientId() {
 }
 
 IpcClient::IpcClient(Options options)
-    : options_(std::move(options)), random_(RandomSeed()), liveness_(options_.ping_interval) {
-  if (follows()) options_.addresses = options_.masters->addresses();
-  CHECK(!options_.addresses.empty());
+    : options_(std::move(options)),
+      selector_({options_.addresses, options_.pinned ? nullptr : options_.masters,
+                 options_.backoff_base, options_.backoff_max, options_.ping_interval},
+                RandomSeed()) {
   if (options_.client_id.empty()) options_.client_id = RandomClientId();
   CHECK_EQ(options_.client_id.size(), size_t{16});
 }
@@ -54,7 +52,7 @@ int32_t IpcClient::ReserveCallIds(int32_t count) {
 
 int32_t IpcClient::Submit(std::string_view protocol, std::string_view method, std::string request,
                           uint64_t tag) {
-  if (calls_.empty() && follows()) FollowLeader();
+  if (calls_.empty() && selector_.FollowLeader()) Disconnect();
   const int32_t id = ReserveCallIds(1);
   const bool added = calls_
                          .emplace(id, Pending{.tag = tag,
@@ -82,13 +80,6 @@ IpcClient::Result IpcClient::Call(std::string_view protocol, std::string_view me
   return std::move(results.front());
 }
 
-Duration IpcClient::Backoff(uint32_t n) {
-  if (n == 0) return 0;
-  const Duration full =
-      std::min(options_.backoff_max, options_.backoff_base << std::min(n - 1, 20u));
-  return full / 2 + random_.Below(full + 1);
-}
-
 void IpcClient::Disconnect() {
   fd_.Reset();
   state_ = State::kIdle;
@@ -96,44 +87,17 @@ void IpcClient::Disconnect() {
   ping_.reset();
 }
 
-// Otherwise each idle client of a pool would have to find out for itself that a leader is silent.
-void IpcClient::FollowLeader() {
-  const std::optional<net::HostPort> leader = options_.masters->leader();
-  if (!leader.has_value() || leader == current() || failures_ > 0) return;
-  std::vector<net::HostPort> addresses = options_.masters->addresses();
-  if (addresses.front() != leader) return;
-  Disconnect();
-  options_.addresses = std::move(addresses);
-  address_ = 0;
-}
-
 void IpcClient::FailOver(const absl::Status& why) {
   last_error_ = absl::Status(why.code(), Concat(current().ToString(), ": ", ToStd(why.message())));
   Disconnect();
   for (auto& [id, call] : calls_) call.sent = false;
   unsent_ = calls_.size();
-  const Micros now = net::EventLoop::Now();
-  if (failures_ == 0) failing_since_ = now;
-  std::vector<net::HostPort>& addresses = options_.addresses;
-  if (follows()) {
-    const net::HostPort failed = current();
-    addresses = options_.masters->addresses(now > failing_since_ + kTryRemovedAfter);
-    const auto at = std::ranges::find(addresses, failed);
-    address_ = at == addresses.end() ? addresses.size() - 1 : at - addresses.begin();
-  }
-  address_ = (address_ + 1) % addresses.size();
-  ++failovers_;
-  const bool tried_all = failures_ > 0 && (failures_ + 1) % addresses.size() == 0;
-  next_connect_ =
-      now + (tried_all ? Backoff(std::max<uint32_t>(failures_ / addresses.size(), 1)) : 0);
-  ++failures_;
+  selector_.FailOver(net::EventLoop::Now());
 }
 
 void IpcClient::BeginConnect(Micros now) {
   announced_ = {};
-  // The list may have changed while this client was idle.
-  if (follows() &&
-      std::ranges::count(options_.masters->addresses(/*with_removed=*/true), current()) == 0) {
+  if (!selector_.IsListed()) {
     return FailOver(absl::UnavailableError("is no longer a master of the cluster"));
   }
   const absl::StatusOr<std::vector<net::Endpoint>> endpoints = net::Resolve(current());
@@ -148,7 +112,7 @@ void IpcClient::BeginConnect(Micros now) {
   link_.emplace(IpcLink::Options{options_.client_id, options_.user, options_.max_response_bytes,
                                  options_.real_user},
                 options_.sasl ? options_.sasl(current().host) : nullptr);
-  liveness_.Reset(net::EventLoop::Now());
+  selector_.ResetLiveness(net::EventLoop::Now());
 }
 
 bool IpcClient::Send(int32_t id, std::string_view protocol, std::string_view method,
@@ -164,7 +128,7 @@ bool IpcClient::Send(int32_t id, std::string_view protocol, std::string_view met
 
 void IpcClient::SendDue(Micros now) {
   if (unsent_ == 0 || !link_->ready()) return;
-  if (!awaits_response()) liveness_.Reset(now);
+  if (!awaits_response()) selector_.ResetLiveness(now);
   for (auto& [id, call] : calls_) {
     if (call.sent || call.not_before > now) continue;
     // The server limits how much it reads ahead. Do not send more than that.
@@ -183,15 +147,15 @@ bool IpcClient::awaits_response() const {
 }
 
 void IpcClient::CheckLiveness(Micros now) {
-  switch (liveness_.Check(current(), now)) {
-    case LivenessCheck::Action::kWait:
+  switch (selector_.CheckLiveness(now)) {
+    case net::LivenessCheck::Action::kWait:
       return;
-    case LivenessCheck::Action::kPing:
+    case net::LivenessCheck::Action::kPing:
       if (state_ != State::kOpen || !link_->ready() || ping_.has_value()) return;
       ping_ = ReserveCallIds(1);
       Send(*ping_, kJindoProtocol, kPingMethod, "");
       return;
-    case LivenessCheck::Action::kFailOver:
+    case net::LivenessCheck::Action::kFailOver:
       return FailOver(absl::DeadlineExceededError(
           state_ == State::kConnecting ? "no connection in time" : "no answer in time"));
   }
@@ -228,7 +192,7 @@ bool IpcClient::Read(std::vector<Result>* results) {
     }
     any = true;
     const Micros now = net::EventLoop::Now();
-    liveness_.Reset(now);
+    selector_.ResetLiveness(now);
     if (!ping_.has_value()) last_received_ = now;
     link_->Feed(std::string_view(buffer, static_cast<size_t>(got)));
     while (state_ == State::kOpen) {
@@ -262,7 +226,7 @@ void IpcClient::Finish(std::map<int32_t, Pending>::iterator it, Result result,
 
 void IpcClient::OnRefusal(const IpcError& error, std::vector<Result>* results) {
   // Each master has keys of its own, so the next one may take the authentication.
-  if (!link_->ready() && ++auth_failures_ < options_.addresses.size()) {
+  if (!link_->ready() && ++auth_failures_ < selector_.address_count()) {
     return FailOver(absl::UnauthenticatedError(error.message));
   }
   // This client is refused as a whole, so this is the answer to every call.
@@ -311,13 +275,12 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
     Pending& call = it->second;
     call.sent = false;
     ++unsent_;
-    call.not_before = net::EventLoop::Now() + Backoff(++call.retries);
+    call.not_before = net::EventLoop::Now() + selector_.Backoff(++call.retries);
     last_error_ =
         absl::UnavailableError(Concat(current().ToString(), ": ", response.error->message));
     return;
   }
-  liveness_.OnServed(current());
-  if (std::exchange(failures_, 0) > 0 && follows()) options_.masters->NoteLeader(current());
+  selector_.OnServed();
   Finish(it,
          {.error = std::move(response.error),
           .response = std::move(response.body),
@@ -348,12 +311,12 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
     }
   }
   if (calls_.empty()) return;
-  if (state_ == State::kIdle && next_connect_ <= now) BeginConnect(now);
+  if (state_ == State::kIdle && selector_.not_before() <= now) BeginConnect(now);
   if (state_ == State::kConnecting && now - connect_started_ > options_.connect_timeout) {
     FailOver(absl::DeadlineExceededError("no connection in time"));
   }
   if (state_ == State::kOpen) SendDue(now);
-  if (checks_liveness()) CheckLiveness(now);
+  if (awaits_response()) CheckLiveness(now);
   if (state_ == State::kOpen) Write();
   if (state_ == State::kOpen && awaits_response() &&
       last_received_ + options_.answer_timeout < now) {
@@ -364,9 +327,9 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
 Duration IpcClient::TimeToNextEvent(Micros now) const {
   Duration wait = kSecond;
   const auto until = [&](Micros when) { wait = std::min(wait, when > now ? when - now : 0); };
-  if (checks_liveness()) until(liveness_.deadline());
+  if (awaits_response()) until(selector_.liveness_deadline());
   if (state_ == State::kIdle) {
-    until(next_connect_);
+    until(selector_.not_before());
   } else if (unsent_ > 0) {
     for (const auto& [id, call] : calls_) {
       if (!call.sent && call.not_before > now) until(call.not_before);
@@ -404,7 +367,7 @@ void IpcClient::Poll(Duration max_wait, std::vector<Result>* results) {
       } else {
         state_ = State::kOpen;
         last_received_ = net::EventLoop::Now();
-        liveness_.Reset(last_received_);
+        selector_.ResetLiveness(last_received_);
       }
     }
     if (last) return;

@@ -13,13 +13,12 @@
 #include "absl/status/statusor.h"
 #include "google/protobuf/message_lite.h"
 
-#include "core/base/random.h"
 #include "core/base/time.h"
+#include "core/net/master_list.h"
+#include "core/net/master_selector.h"
 #include "net/hdfs/rpc/ipc_link.h"
 #include "net/hdfs/rpc/ipc_message.h"
-#include "net/hdfs/rpc/liveness_check.h"
 #include "net/hdfs/rpc/response_decoder.h"
-#include "net/master_list.h"
 #include "net/security/sasl.h"
 #include "net/socket.h"
 #include "os/unique_fd.h"
@@ -101,10 +100,10 @@ class IpcClient {
   size_t outstanding() const { return calls_.size(); }
   const std::string& client_id() const { return options_.client_id; }
   // The master that answers at present, or that is being tried.
-  const net::HostPort& current() const { return options_.addresses[address_]; }
+  const net::HostPort& current() const { return selector_.current(); }
   // The last announcement on the latest connection. Without one, its revision is 0.
   const net::MasterSet& announced() const { return announced_; }
-  uint64_t failovers() const { return failovers_; }
+  uint64_t failovers() const { return selector_.failovers(); }
 
  private:
   enum class State : uint8_t { kIdle, kConnecting, kOpen };
@@ -119,29 +118,25 @@ class IpcClient {
   };
 
   void Advance(Micros now, std::vector<Result>* results);
-  void FollowLeader();
   void BeginConnect(Micros now);
   void SendDue(Micros now);
   // Returns false if the connection has ended.
   bool Send(int32_t id, std::string_view protocol, std::string_view method,
             std::string_view request);
   bool awaits_response() const;
-  bool checks_liveness() const { return options_.addresses.size() > 1 && awaits_response(); }
   void CheckLiveness(Micros now);
   void Write();
   bool Read(std::vector<Result>* results);
   void OnResponse(ResponseDecoder::Response response, std::vector<Result>* results);
   void FailOver(const absl::Status& why);
-  bool follows() const { return options_.masters != nullptr && !options_.pinned; }
   void Disconnect();
   // Takes an error after which the connection is useless.
   void OnRefusal(const IpcError& error, std::vector<Result>* results);
   void Finish(std::map<int32_t, Pending>::iterator it, Result result, std::vector<Result>* results);
-  Duration Backoff(uint32_t n);
   Duration TimeToNextEvent(Micros now) const;
 
   Options options_;
-  Random random_;
+  net::MasterSelector selector_;
   int32_t next_call_id_ = 0;
   std::map<int32_t, Pending> calls_;
   size_t unsent_ = 0;  // of calls_, on the present connection
@@ -150,15 +145,9 @@ class IpcClient {
   std::optional<IpcLink> link_;  // unless the state is kIdle
   size_t auth_failures_ = 0;     // in a row
   net::MasterSet announced_;
-  size_t address_ = 0;
-  size_t endpoint_ = 0;    // for a name with several addresses
-  uint32_t failures_ = 0;  // in a row, without an answer in between
-  Micros failing_since_;
-  uint64_t failovers_ = 0;
-  Micros next_connect_;  // not before
+  size_t endpoint_ = 0;  // for a name with several addresses
   Micros connect_started_;
-  Micros last_received_;  // of anything but the response to a ping
-  LivenessCheck liveness_;
+  Micros last_received_;         // of anything but the response to a ping
   std::optional<int32_t> ping_;  // the call id of one that is in flight
   absl::Status last_error_;
 };

@@ -17,6 +17,7 @@
 #include "absl/status/status.h"
 #include "google/protobuf/message_lite.h"
 
+#include "core/net/master_list.h"
 #include "net/connection.h"
 #include "net/event_loop.h"
 #include "net/hdfs/rpc/address_shares.h"
@@ -24,7 +25,6 @@
 #include "net/hdfs/rpc/ipc_session.h"
 #include "net/log_limit.h"
 #include "net/lookup_threads.h"
-#include "net/master_list.h"
 #include "net/socket.h"
 #include "os/unique_fd.h"
 

@@ -8,9 +8,9 @@
 
 #include "absl/status/statusor.h"
 
+#include "core/net/master_list.h"
 #include "net/hdfs/rpc/input_buffer.h"
 #include "net/hdfs/rpc/ipc_message.h"
-#include "net/master_list.h"
 
 namespace jfs::rpc {
 

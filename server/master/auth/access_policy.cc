@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
-#include "net/comma_list.h"
+#include "core/net/comma_list.h"
 #include "net/hdfs/rpc/ipc_errors.h"
 #include "server/master/auth/data_server_calls.h"
 

@@ -9,9 +9,9 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/net/comma_list.h"
 #include "core/ns/api/path.h"
 #include "core/ns/tree/reserved_path.h"
-#include "net/comma_list.h"
 #include "net/hdfs/storage_policies.h"
 #include "storage/kms/kms_protocol.h"
 

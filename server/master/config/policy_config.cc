@@ -6,7 +6,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "net/comma_list.h"
+#include "core/net/comma_list.h"
 
 namespace jfs::master {
 namespace {

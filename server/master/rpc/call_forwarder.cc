@@ -1,6 +1,5 @@
 #include "server/master/rpc/call_forwarder.h"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -43,28 +42,29 @@ void FillForwardedCall(const RpcCall& call, Forwarding::Call* out) {
 }  // namespace
 
 bool CallForwarder::Forward(RpcCall& call, Micros now) {
-  if (!SuitsForwarding(call) || pending_.size() >= kMaxPending) return false;
-  const auto is_own = [&](const auto& one) { return one.second.user == call.caller.user; };
-  if (static_cast<size_t>(std::ranges::count_if(pending_, is_own)) >= kMaxPendingPerUser)
-    return false;
-  const NodeId leader = link_->ForwardingTarget();
+  if (!SuitsForwarding(call)) return false;
   const ns::NamespaceId ns = node_->NamespaceOf(call.listener);
-  if (leader == NodeId{} || ns == 0) return false;
+  if (ns == 0) return false;
+  const NodeId leader = link_->ForwardingTarget();
+  const std::optional<uint64_t> id = table_.Add(leader, call.caller.user, now);
+  if (!id.has_value()) return false;
+
   Forwarding message;
-  message.set_id(next_id_++);
+  message.set_id(*id);
   message.mutable_call()->set_namespaceid(ns);
   FillForwardedCall(call, message.mutable_call());
-  if (!link_->SendForwarding(leader, message)) return false;
+  if (!link_->SendForwarding(leader, message)) {
+    table_.Remove(leader, *id);
+    return false;
+  }
   call.responder.set_hint("");  // the leader adds its own
-  pending_.emplace(message.id(),
-                   Pending{leader, now + kTimeout, call.caller.user, std::move(call.responder)});
+  responders_.emplace(*id, std::move(call.responder));
   return true;
 }
 
 void CallForwarder::OnAnswer(NodeId from, const Forwarding& answer) {
-  const auto at = pending_.find(answer.id());
-  if (at == pending_.end() || at->second.leader != from) return;
-  Responder responder = std::move(pending_.extract(at).mapped().responder);
+  if (!table_.Remove(from, answer.id())) return;
+  Responder responder = std::move(responders_.extract(answer.id()).mapped());
   std::optional<ns::Position> position;
   if (answer.has_stateid()) position = ns::Position{static_cast<uint64_t>(answer.stateid())};
   if (answer.has_response()) return responder.Succeed(answer.response(), position);
@@ -74,13 +74,9 @@ void CallForwarder::OnAnswer(NodeId from, const Forwarding& answer) {
 }
 
 void CallForwarder::Expire(Micros now) {
-  if (pending_.empty()) return;
-  const NodeId leader = link_->ForwardingTarget();
-  for (auto next = pending_.begin(); next != pending_.end();) {
-    const auto at = next++;
-    if (at->second.leader != leader || now >= at->second.deadline)
-      pending_.extract(at).mapped().responder.Abandon();
-  }
+  if (responders_.empty()) return;
+  for (const uint64_t id : table_.Expire(link_->ForwardingTarget(), now))
+    responders_.extract(id).mapped().Abandon();
 }
 
 }  // namespace jfs::master

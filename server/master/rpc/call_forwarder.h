@@ -1,13 +1,12 @@
 #ifndef SERVER_MASTER_RPC_CALL_FORWARDER_H_
 #define SERVER_MASTER_RPC_CALL_FORWARDER_H_
 
-#include <cstddef>
 #include <cstdint>
 #include <map>
-#include <string>
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
+#include "core/net/forwarding_table.h"
 #include "server/master/rpc/forwarding_link.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/rpc/rpc_call.h"
@@ -22,13 +21,9 @@ namespace jfs::master {
 // all its copies. Lives on the loop's thread.
 class CallForwarder {
  public:
-  static constexpr size_t kMaxPending = 256, kMaxPendingPerUser = 128;
-  static constexpr Duration kTimeout = 2 * kSecond;
-
-  // The pointers must outlive it. `first_id` must be random, because answers to an earlier process
-  // can still arrive.
+  // The pointers must outlive it. `first_id` is as in ForwardingTable.
   CallForwarder(const NodeClient* node, ForwardingLink* link, uint64_t first_id)
-      : node_(node), link_(link), next_id_(first_id) {}
+      : node_(node), link_(link), table_(first_id) {}
 
   // Takes over an authorized call that needs the leader, or returns false.
   bool Forward(RpcCall& call, Micros now);
@@ -37,17 +32,10 @@ class CallForwarder {
   void Expire(Micros now);
 
  private:
-  struct Pending {
-    NodeId leader;
-    Micros deadline;
-    std::string user;
-    Responder responder;
-  };
-
   const NodeClient* const node_;
   ForwardingLink* const link_;
-  uint64_t next_id_;
-  std::map<uint64_t, Pending> pending_;
+  net::ForwardingTable table_;
+  std::map<uint64_t, Responder> responders_;  // of the calls in the table
 };
 
 }  // namespace jfs::master

@@ -123,13 +123,14 @@ TEST_F(CallForwarderTest, AnUnknownOutcomeIsNoError) {
 TEST_F(CallForwarderTest, WaitingCallsAreBounded) {
   for (const char* const user : {"bob", "carol"}) {
     user_ = user;
-    for (size_t i = 0; i < CallForwarder::kMaxPendingPerUser; ++i) ASSERT_TRUE(Forwards(Retry()));
+    for (size_t i = 0; i < net::ForwardingTable::kMaxPendingPerUser; ++i)
+      ASSERT_TRUE(Forwards(Retry()));
     EXPECT_FALSE(Forwards(Retry()));
   }
   user_ = "dave";
   EXPECT_FALSE(Forwards(Retry()));
-  forwarder_.Expire(net::EventLoop::Now() + CallForwarder::kTimeout);
-  EXPECT_EQ(answers_.size(), CallForwarder::kMaxPending);
+  forwarder_.Expire(net::EventLoop::Now() + net::ForwardingTable::kTimeout);
+  EXPECT_EQ(answers_.size(), net::ForwardingTable::kMaxPending);
   EXPECT_TRUE(Forwards(Retry()));
 }
 

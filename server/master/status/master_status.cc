@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "net/master_list.h"
+#include "core/net/master_list.h"
 #include "os/version.h"
 #include "server/master/config/master_set.h"
 

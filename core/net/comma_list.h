@@ -1,5 +1,5 @@
-#ifndef NET_COMMA_LIST_H_
-#define NET_COMMA_LIST_H_
+#ifndef CORE_NET_COMMA_LIST_H_
+#define CORE_NET_COMMA_LIST_H_
 
 #include <string>
 #include <string_view>
@@ -21,4 +21,4 @@ inline std::vector<std::string> SplitAtCommas(std::string_view text) {
 
 }  // namespace jfs::net
 
-#endif  // NET_COMMA_LIST_H_
+#endif  // CORE_NET_COMMA_LIST_H_

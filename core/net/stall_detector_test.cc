@@ -1,10 +1,10 @@
-#include "server/master/rpc/stall_detector.h"
+#include "core/net/stall_detector.h"
 
 #include <initializer_list>
 
 #include "gtest/gtest.h"
 
-namespace jfs::master {
+namespace jfs::net {
 namespace {
 
 class StallDetectorTest : public testing::Test {
@@ -49,4 +49,4 @@ TEST_F(StallDetectorTest, ALeaderNoticesThatOfAFollower) {
 }
 
 }  // namespace
-}  // namespace jfs::master
+}  // namespace jfs::net

@@ -1,11 +1,11 @@
-#include "net/hdfs/rpc/liveness_check.h"
+#include "core/net/liveness_check.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace jfs::rpc {
+namespace jfs::net {
 
-LivenessCheck::Action LivenessCheck::Check(const net::HostPort& master, Micros now) {
+LivenessCheck::Action LivenessCheck::Check(const HostPort& master, Micros now) {
   constexpr Duration kMostGrowth = 8;
   if (now < deadline()) return Action::kWait;
   // The ping gets its whole time, also if this process was the one that stood still.
@@ -16,10 +16,10 @@ LivenessCheck::Action LivenessCheck::Check(const net::HostPort& master, Micros n
   return Action::kFailOver;
 }
 
-void LivenessCheck::OnServed(const net::HostPort& master) {
+void LivenessCheck::OnServed(const HostPort& master) {
   if (!suspect_.has_value() || suspect_ == master) return;
   suspect_.reset();
   interval_ = base_;
 }
 
-}  // namespace jfs::rpc
+}  // namespace jfs::net

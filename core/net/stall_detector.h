@@ -1,12 +1,12 @@
-#ifndef SERVER_MASTER_RPC_STALL_DETECTOR_H_
-#define SERVER_MASTER_RPC_STALL_DETECTOR_H_
+#ifndef CORE_NET_STALL_DETECTOR_H_
+#define CORE_NET_STALL_DETECTOR_H_
 
 #include <map>
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
 
-namespace jfs::master {
+namespace jfs::net {
 
 // Decides whether calls may be forwarded between this master and another one.
 //
@@ -37,6 +37,6 @@ class StallDetector {
   Micros followed_until_;  // followers do not talk to each other
 };
 
-}  // namespace jfs::master
+}  // namespace jfs::net
 
-#endif  // SERVER_MASTER_RPC_STALL_DETECTOR_H_
+#endif  // CORE_NET_STALL_DETECTOR_H_

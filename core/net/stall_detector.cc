@@ -1,8 +1,8 @@
-#include "server/master/rpc/stall_detector.h"
+#include "core/net/stall_detector.h"
 
 #include <algorithm>
 
-namespace jfs::master {
+namespace jfs::net {
 
 void StallDetector::OnHeard(NodeId peer, bool leads, Micros now) {
   if (now > anybody_.heard + kStall) anybody_.suspended_until = now + kSuspension;
@@ -23,4 +23,4 @@ bool StallDetector::AllowsForwarding(NodeId peer, Micros now) const {
   return follower == followers_.end() || now >= follower->second.suspended_until;
 }
 
-}  // namespace jfs::master
+}  // namespace jfs::net

@@ -1,5 +1,5 @@
-#ifndef NET_MASTER_LIST_H_
-#define NET_MASTER_LIST_H_
+#ifndef CORE_NET_MASTER_LIST_H_
+#define CORE_NET_MASTER_LIST_H_
 
 #include <atomic>
 #include <cstdint>
@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/socket.h"
+#include "core/net/host_port.h"
 
 namespace jfs::net {
 
@@ -75,4 +75,4 @@ std::string JoinAddresses(const std::vector<HostPort>& addresses);
 
 }  // namespace jfs::net
 
-#endif  // NET_MASTER_LIST_H_
+#endif  // CORE_NET_MASTER_LIST_H_

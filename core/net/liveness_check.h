@@ -1,13 +1,13 @@
-#ifndef NET_HDFS_RPC_LIVENESS_CHECK_H_
-#define NET_HDFS_RPC_LIVENESS_CHECK_H_
+#ifndef CORE_NET_LIVENESS_CHECK_H_
+#define CORE_NET_LIVENESS_CHECK_H_
 
 #include <cstdint>
 #include <optional>
 
 #include "core/base/time.h"
-#include "net/socket.h"
+#include "core/net/host_port.h"
 
-namespace jfs::rpc {
+namespace jfs::net {
 
 // Tells a master that is frozen or cut off from one that is slow with a call. Neither closes its
 // connection, but only the second responds to a ping. It has no clock or socket of its own.
@@ -25,22 +25,22 @@ class LivenessCheck {
 
   enum class Action : uint8_t { kWait, kPing, kFailOver };
   // Call it while `master` owes a response, at deadline() or earlier.
-  Action Check(const net::HostPort& master, Micros now);
+  Action Check(const HostPort& master, Micros now);
   Micros deadline() const { return since_ + interval_; }
 
   // `master` has served a call.
-  void OnServed(const net::HostPort& master);
+  void OnServed(const HostPort& master);
 
  private:
   const Duration base_;
   // It doubles with each failover, until another master serves. So a client that was wrong about a
   // congested leader gives it more time.
   Duration interval_;
-  std::optional<net::HostPort> suspect_;  // of the last failover
+  std::optional<HostPort> suspect_;  // of the last failover
   Micros since_;
   bool pinged_ = false;
 };
 
-}  // namespace jfs::rpc
+}  // namespace jfs::net
 
-#endif  // NET_HDFS_RPC_LIVENESS_CHECK_H_
+#endif  // CORE_NET_LIVENESS_CHECK_H_

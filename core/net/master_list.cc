@@ -1,4 +1,4 @@
-#include "net/master_list.h"
+#include "core/net/master_list.h"
 
 #include <algorithm>
 

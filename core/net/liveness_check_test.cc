@@ -1,8 +1,8 @@
-#include "net/hdfs/rpc/liveness_check.h"
+#include "core/net/liveness_check.h"
 
 #include "gtest/gtest.h"
 
-namespace jfs::rpc {
+namespace jfs::net {
 namespace {
 
 using Action = LivenessCheck::Action;
@@ -10,14 +10,14 @@ using Action = LivenessCheck::Action;
 class LivenessCheckTest : public testing::Test {
  protected:
   // Returns how long `master` may be silent.
-  Duration TimeToFailOver(const net::HostPort& master) {
+  Duration TimeToFailOver(const HostPort& master) {
     const Micros start = now_;
     check_.Reset(now_);
     while (check_.Check(master, now_) != Action::kFailOver) now_ = check_.deadline();
     return now_ - start;
   }
 
-  const net::HostPort first_{"first", 1}, second_{"second", 1};
+  const HostPort first_{"first", 1}, second_{"second", 1};
   LivenessCheck check_{kSecond};
   Micros now_;
 };
@@ -49,4 +49,4 @@ TEST_F(LivenessCheckTest, AMasterThatWasLeftByMistakeGetsMoreTime) {
 }
 
 }  // namespace
-}  // namespace jfs::rpc
+}  // namespace jfs::net
