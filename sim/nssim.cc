@@ -158,11 +158,16 @@ void AddMutantOptions(CLI::App* app, Arguments* in) {
   AddChecksOption(app, in);
 }
 
+std::vector<std::string> ListCampaignTiers() {
+  std::vector<std::string> tiers = {"cluster", "ots"};
+  tiers.insert(tiers.end(), kTierNames.begin() + kFirstPart, kTierNames.end());
+  return tiers;
+}
+
 void AddCampaignOptions(CLI::App* app, Arguments* in) {
   UnattendedOptions& options = in->unattended;
   options.jobs = std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
-  in->tiers = {"cluster", "ots"};
-  in->tiers.insert(in->tiers.end(), kTierNames.begin() + kFirstPart, kTierNames.end());
+  in->tiers = ListCampaignTiers();
   app->add_option("--dir", options.directory, "keeps the results; a later campaign goes on there")
       ->required();
   app->add_option("--hours", options.hours, "0 only replays the open failures")
@@ -179,6 +184,7 @@ absl::StatusOr<int> RunCampaignCommand(const Arguments& in) {
   UnattendedOptions options = in.unattended;
   options.first_seed = uint64_t{std::random_device()()} << 16;
   for (const std::string& name : in.tiers) options.tiers.push_back(*FindTier(name));
+  options.all_tiers = in.tiers == ListCampaignTiers();
   return RunUnattended(options, std::cout);
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/hash.h"
+#include "core/base/knobs.h"
 #include "core/blocks/authority.h"
 #include "core/blocks/ownership.h"
 #include "core/ns/api/cluster_version.h"
@@ -27,7 +28,6 @@ bool IsNameOf(const std::string& host, const DataServerInfo& server) {
          host.starts_with(server.host_name + ".") || server.host_name.starts_with(host + ".");
 }
 
-constexpr uint32_t kRecoveriesPerPage = 1'000;
 constexpr size_t kMaxSuspects = 1'000, kSuspectsPerPoll = 16;
 // Servers repeat their reports every second. An older one may be from a process that has ended.
 constexpr Duration kReportLifetime = 5 * kSecond;
@@ -132,7 +132,8 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
           call.dead_for_millis = options_.gc_delay / kMillisecond;
         }
         if constexpr (std::is_same_v<Call, Poll>) {
-          return Plan(ns::Query(ns::ListBlockRecoveries{call.after, kRecoveriesPerPage}));
+          return Plan(
+              ns::Query(ns::ListBlockRecoveries{call.after, LimitOf(Knob::kRecoveriesPerPage)}));
         } else if constexpr (std::is_constructible_v<ns::Query, Call>) {
           return Plan(ns::Query(std::move(call)));
         } else {

@@ -4,17 +4,15 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/knobs.h"
 #include "core/blocks/object_format.h"
 
 namespace jfs::blocks {
 namespace {
 
-// Merging an extent of this size would delay its append, and hardly speed up readers. So it stays
-// unless the block has many extents.
-constexpr uint64_t kLargeExtentBytes = uint64_t{4} << 20;
-constexpr size_t kManyExtents = 32;
 // If each extent is larger than all later ones together, the largest block has 32 of them.
-static_assert(kMaxBlockBytes / kChunkBytes <= uint64_t{1} << 31 && kManyExtents < ns::kMaxExtents);
+static_assert(kMaxBlockBytes / kChunkBytes <= uint64_t{1} << 31 &&
+              InfoOf(Knob::kManyExtents).value < ns::kMaxExtents);
 
 }  // namespace
 
@@ -27,7 +25,10 @@ uint64_t ChooseExtentStart(const ns::Object& stored, uint64_t bytes) {
     if (extent->start >= end) continue;
     const uint64_t used = end - extent->start;
     const bool truncated = 2 * used < extent->bytes();
-    if (used >= kLargeExtentBytes && extents.size() < kManyExtents && !truncated) break;
+    // Merging a large extent would delay its append, and hardly speed up readers.
+    if (Reaches(Knob::kLargeExtentBytes, used) && !Reaches(Knob::kManyExtents, extents.size()) &&
+        !truncated)
+      break;
     if (truncated || used <= bytes - end) start = extent->start;
     end = extent->start;
   }

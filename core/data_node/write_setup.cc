@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/extent_merge.h"
 #include "core/data_node/maintenance/drainer.h"
@@ -23,8 +24,6 @@ using PlanKind = WritePlan::Kind;
 
 // Blocks can be much larger than what their writers fill.
 constexpr uint64_t kMostReserved = uint64_t{1} << 30;
-constexpr uint64_t kTransferPacketBytes = uint64_t{64} << 10;
-constexpr int64_t kTransferWindow = 64;  // packets without an acknowledgement
 constexpr Duration kStopCheckInterval = kSecond;
 
 Duration DownstreamTimeout(const Context& context, const WriteOperation& operation) {
@@ -241,7 +240,8 @@ absl::Status SendReplica(BlockReader* reader, uint64_t start, const SumFormat& f
   reader->Expect(start, reader->bytes(), /*certain=*/true);
   for (Packet packet{.offset = start}; !packet.last; packet.offset += packet.data.size()) {
     BlockReader::Piece piece;
-    const uint64_t end = std::min(reader->bytes(), packet.offset + kTransferPacketBytes);
+    const uint64_t end =
+        packet.offset + Capped(Knob::kTransferPacketBytes, reader->bytes() - packet.offset);
     if (packet.offset < end) {
       JFS_RETURN_IF_ERROR(reader->Read(packet.offset, end, &piece));
       JFS_RETURN_IF_ERROR(reader->Verify(packet.offset, piece));
@@ -249,7 +249,9 @@ absl::Status SendReplica(BlockReader* reader, uint64_t start, const SumFormat& f
     const std::string sums = SumsOf(format, piece.data);
     packet = {sent++, packet.offset, piece.data, sums, false, piece.data.empty()};
     JFS_RETURN_IF_ERROR(target->Send(packet));
-    while (sent - acknowledged > (packet.last ? 0 : kTransferWindow)) {
+    while (packet.last
+               ? sent > acknowledged
+               : Exceeds(Knob::kTransferWindow, static_cast<uint64_t>(sent - acknowledged))) {
       JFS_ASSIGN_OR_RETURN(const Ack ack, target->AwaitAck());
       if (ack.sequence != acknowledged++ || ack.replies != std::vector{AckStatus::kOk}) {
         return absl::UnavailableError("the target has refused a packet. Its log says more");

@@ -6,17 +6,10 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::directory {
-namespace {
-
-// Small enough to stay in the CPU's cache between the read and the checksum.
-constexpr uint64_t kCopyBufferBytes = 256 << 10;
-// Reading so many bytes takes longer than starting a thread that syncs them meanwhile.
-constexpr uint64_t kOverlapBytes = uint64_t{1} << 20;
-
-}  // namespace
 
 FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file,
                        uint64_t piece_bytes)
@@ -76,7 +69,8 @@ absl::Status FileUpload::Store(uint64_t bytes, uint32_t crc32c) {
 }
 
 absl::StatusOr<int> FileUpload::StoreAsLink(uint64_t bytes, uint32_t crc32c) {
-  if (bytes >= kOverlapBytes) local_->StartSync(/*last=*/true);
+  // Reading so many bytes takes longer than starting a thread that syncs them meanwhile.
+  if (Reaches(Knob::kOverlapBytes, bytes)) local_->StartSync(/*last=*/true);
   uint32_t found = 0;
   JFS_RETURN_IF_ERROR(CheckLocalError(local_->Checksum(bytes, &found)));
   JFS_RETURN_IF_ERROR(CheckChecksum(found, crc32c));
@@ -108,7 +102,8 @@ absl::Status FileUpload::CopyUntil(uint64_t end) {
   CHECK_LE(begun_, end);
   std::string buffer;
   for (; begun_ < end; begun_ += buffer.size()) {
-    buffer.resize(std::min(kCopyBufferBytes, end - begun_));
+    // Small enough to stay in the CPU's cache between the read and the checksum.
+    buffer.resize(Capped(Knob::kCopyBufferBytes, end - begun_));
     uint64_t got = 0;
     JFS_RETURN_IF_ERROR(CheckLocalError(local_->Read(begun_, buffer, &got)));
     if (got < buffer.size()) return CheckLocalError(ENODATA);

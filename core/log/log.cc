@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
+#include "core/base/knobs.h"
 #include "core/log/batch_record.h"
 #include "core/log/block.h"
 #include "core/log/log_start.h"
@@ -21,16 +22,6 @@
 #include "core/log/segment_scan.h"
 
 namespace jfs::log {
-namespace {
-
-// Queued calls are merged into one write up to this size. A larger write costs more time than a
-// second one in flight.
-constexpr uint64_t kMergeBytes = uint64_t{1} << 20;
-
-// Adjacent batches are read together, up to this size.
-constexpr uint64_t kReadBytes = uint64_t{1} << 20;
-
-}  // namespace
 
 // This class keeps two views of the end of the log. The *queued* view (next_index_, queued_base_)
 // includes every call so far. It is used to check the next one. The *built* view (index_, base_,
@@ -498,7 +489,8 @@ uint64_t Log::Impl::RecordBytes(uint64_t operation_bytes) const {
 
 size_t Log::Impl::GroupSize(uint64_t* operation_bytes, uint64_t* operation_count) const {
   const uint64_t segment_bytes = start_.options.segment_bytes;
-  const uint64_t limit = std::min(kMergeBytes, segment_bytes / 4);
+  // A larger write costs more time than a second one in flight.
+  const uint64_t limit = Capped(Knob::kLogMergeBytes, segment_bytes / 4);
   size_t items = 0;
   *operation_bytes = 0;
   *operation_count = 0;
@@ -733,7 +725,8 @@ bool Log::Impl::StartRead(Read& read) {
   }
   LiveSegment* segment = FindSegment(extent->epoch);
   const uint64_t unit = std::max(segment->block_bytes, start_.options.block_bytes);
-  const uint64_t limit = std::min(kReadBytes, read.bytes_left);
+  // Adjacent batches are read together.
+  const uint64_t limit = Capped(Knob::kLogReadBytes, read.bytes_left);
   read.offset = uint64_t{extent->first_block} * segment->block_bytes / unit * unit;
   uint64_t end = 0;
   read.extents.clear();

@@ -9,6 +9,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
+#include "core/base/knobs.h"
 #include "core/base/random.h"
 #include "core/base/status_macros.h"
 #include "core/digest/digest.h"
@@ -45,9 +46,8 @@ absl::StatusOr<Client::Digests> Client::DigestsOf(const Action& call) const {
 
 // All digests come from the same read. So a store that accepts the MD5 has the bytes of the CRC.
 absl::StatusOr<Client::Digests> Client::DigestsOfFile(const Action& call) const {
-  constexpr uint64_t kPieceBytes = 256 << 10;
   const FilePart& file = call.file;
-  std::string buffer(std::min(kPieceBytes, file.bytes), '\0');
+  std::string buffer(Capped(Knob::kDigestPieceBytes, file.bytes), '\0');
   // TLS keeps others from changing the body, so save the time for SHA-256.
   const bool sign = place_.scheme != "https";
   const bool with_md5 = call.checksum == Checksum::kMd5;
@@ -55,8 +55,9 @@ absl::StatusOr<Client::Digests> Client::DigestsOfFile(const Action& call) const 
   DigestStream md5(DigestStream::Algorithm::kMd5);
   Digests digests{.payload = std::string(kUnsignedPayload)};
   for (uint64_t done = 0; done < file.bytes;) {
-    const size_t got = env_->ReadFile(file.fd, file.offset + done,
-                                      {buffer.data(), std::min(kPieceBytes, file.bytes - done)});
+    const size_t got =
+        env_->ReadFile(file.fd, file.offset + done,
+                       {buffer.data(), Capped(Knob::kDigestPieceBytes, file.bytes - done)});
     if (got == 0) {
       return absl::DataLossError(
           Concat("cannot ", call.what, ": the local file cannot be read, or is too short"));

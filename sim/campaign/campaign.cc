@@ -90,6 +90,8 @@ void ReportOverlaps(const std::set<Probes::Overlap>& overlaps, std::ostream& out
 }
 
 bool MustReach(const RunOptions& run, Probe probe) {
+  // Only a campaign over all tiers must reach each knob.
+  if (probe >= Probe::kCount) return false;
   if (run.part) {
     using enum Probe;
     const auto among = [&](std::initializer_list<Probe> all) {

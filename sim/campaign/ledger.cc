@@ -128,6 +128,14 @@ uint64_t Ledger::CountOpenGroups() const {
   return std::ranges::count_if(groups, [](const auto& one) { return one.second.open; });
 }
 
+std::vector<std::string> Ledger::ListUnreachedLimits() const {
+  std::vector<std::string> limits(kProbeTexts.end() - std::ssize(kKnobs), kProbeTexts.end());
+  for (const auto& tier : tiers)
+    std::erase_if(limits,
+                  [&](const std::string& one) { return tier.second.reached.contains(one); });
+  return limits;
+}
+
 std::string NameGroup(Tier tier, const Violation& violation) {
   // The operator tier appends its procedures in parentheses.
   const std::string text = violation.text.substr(

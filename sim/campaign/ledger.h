@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 
@@ -40,6 +41,8 @@ struct Ledger {
   // Returns whether the failure has become the example of its group, which was not open.
   bool AddFailure(Tier tier, const Failure& failure);
   uint64_t CountOpenGroups() const;
+  // Returns the probes of the knobs that no tier has reached.
+  std::vector<std::string> ListUnreachedLimits() const;
 };
 
 // Returns a name that can be a file's.

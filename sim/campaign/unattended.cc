@@ -48,10 +48,11 @@ class UnattendedCampaign {
       charged[tier] += kRoundSeconds / (new_ground ? kPreference : 1) /
                        (tier == Tier::kOperator ? kPreference : 1);
     }
+    const bool thorough = CheckLimitsReached();
     const uint64_t open = ledger_.CountOpenGroups();
     out_ << "open groups of failures: " << open << "; see " << PathOf("index.html") << "\n"
          << passed_ << " passed, " << failed_ << " failed" << std::endl;
-    return open == 0 ? 0 : 1;
+    return open == 0 && thorough ? 0 : 1;
   }
 
  private:
@@ -60,6 +61,17 @@ class UnattendedCampaign {
   }
   bool IsOver() const { return options_.stopped() || Elapsed() >= options_.hours * 3600; }
   std::string PathOf(const std::string& name) const { return options_.directory + "/" + name; }
+
+  // Judges only a campaign in which every tier has had its time.
+  bool CheckLimitsReached() const {
+    const auto has_run = [](const auto& tier) { return tier.second.run_micros >= 60 * kSecond; };
+    if (!options_.all_tiers || ledger_.tiers.size() < options_.tiers.size() ||
+        !std::ranges::all_of(ledger_.tiers, has_run))
+      return true;
+    const std::vector<std::string> unreached = ledger_.ListUnreachedLimits();
+    for (const std::string& limit : unreached) out_ << "never reached: " << limit << "\n";
+    return unreached.empty();
+  }
 
   absl::Status Load() {
     const std::string file = PathOf("ledger.tsv");

@@ -232,7 +232,7 @@ void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   config.clients_finalize = swarm.Between(352, 0, 3) == 0;
   for (const FaultKind fault :
        {FaultKind::kTablestoreGarbled, FaultKind::kStateRot, FaultKind::kStateError,
-        FaultKind::kOldCopy, FaultKind::kLastDisk}) {
+        FaultKind::kOldCopy, FaultKind::kLastDisk, FaultKind::kSmallLimit}) {
     config.faults.Remove(fault);
   }
 }

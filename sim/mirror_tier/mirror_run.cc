@@ -50,7 +50,6 @@ class MirrorRun {
 
   void Go() {
     service_.WatchFence([this](const Fence& fence) { SeeFence(fence); });
-    world_->director().BeginPhase(RunPhase::kStart);
     const uint64_t keys = dice_.Between(2, 12);
     writers_.emplace_back(&site_, mirror::Writer{.cluster = NextName()}, OutboxHistory(0, keys));
     if (bucket_ != nullptr && dice_.Fault(FaultKind::kStoreUnfit, {1, 20}))

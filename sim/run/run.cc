@@ -30,6 +30,7 @@
 #include "sim/oracle/search_checker.h"
 #include "sim/run/check_recovery.h"
 #include "sim/run/generation.h"
+#include "sim/world/shrunk_knobs.h"
 #include "sim/world/world.h"
 
 namespace jfs::sim {
@@ -65,6 +66,7 @@ class Run {
         service_.bucket() != nullptr)
       WatchFence();
     world_.director().BeginPhase(RunPhase::kStart);
+    const ShrunkKnobs knobs(&world_, &result_->probes);
     Begin(config_.begins_with_raft ? Backend::kRaft : config_.options.backend);
     if (config_.begins_with_raft) MoveToJournal();
     BeDangerous(RunPhase::kFaults, config_.safety_time, config_.longest_safety_time,
@@ -682,6 +684,8 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
       absl::StrCat("tier ", ToAbsl(NameOf(*options.part)), "; faults: ", config.faults.ToString());
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";
   result.violation = CatchViolation([&] {
+    world.director().BeginPhase(RunPhase::kStart);
+    const ShrunkKnobs knobs(&world, &result.probes);
     if (options.part == Tier::kNamespace) RunNamespaceTier(&world, options.bugs);
     if (options.part == Tier::kMirror || options.part == Tier::kSlots)
       RunMirrorTier(&world, &result.probes, config);

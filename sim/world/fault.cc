@@ -24,7 +24,8 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {
     "data-disk",     "data-rot",       "empty-masters",  "second-cluster",
     "call-pause",    "data-pause",     "state-error",    "state-slow",
     "ots-slow",      "no-thread",      "ots-denied",     "ots-garbled",
-    "store-error",   "store-unfit",    "change-masters", "leader-gone"};
+    "store-error",   "store-unfit",    "change-masters", "leader-gone",
+    "small-limit",   "master-absent",  "store-full"};
 
 }  // namespace
 

@@ -76,6 +76,9 @@ enum class FaultKind : uint8_t {
   kStoreUnfit,          // the bucket of a mirror ignores the condition of a create
   kChangeMasters,       // an operator adds and removes masters
   kLeaderGone,          // masters hear that the process of their leader has ended, rightly or not
+  kSmallLimit,          // a knob is small for the whole run
+  kMasterAbsent,        // one of three masters is down or frozen for minutes
+  kStoreFull,           // the block store takes no more bytes for a while
   kCount,
 };
 
@@ -90,7 +93,7 @@ class FaultSet {
   constexpr FaultSet() = default;
   static constexpr FaultSet All() {
     FaultSet all;
-    all.bits_ = (uint64_t{1} << kFaultKinds) - 1;
+    all.bits_ = UINT64_MAX >> (64 - kFaultKinds);
     return all;
   }
   constexpr bool Has(FaultKind kind) const { return (bits_ >> static_cast<int>(kind) & 1) != 0; }

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/knobs.h"
+
 namespace jfs::sim {
 
 // Situations that a campaign has to reach. A fault that never met anything proves nothing. They are
@@ -209,13 +211,14 @@ namespace jfs::sim {
   X(kUnfitStores, "stores that ignore the condition")                   \
   X(kLastGoodLoaded, "last good positions loaded")
 
-enum class Probe : uint8_t {
+enum class Probe : uint16_t {
 #define JFS_SIM_PROBE_ENUM(name, text) name,
   JFS_SIM_PROBES(JFS_SIM_PROBE_ENUM)
 #undef JFS_SIM_PROBE_ENUM
       kCount
 };
-inline constexpr int kProbes = static_cast<int>(Probe::kCount);
+// After those comes one for each knob, which counts how often its limit was reached.
+inline constexpr int kProbes = static_cast<int>(Probe::kCount) + std::ssize(kKnobs);
 // The list has four parts: for campaigns with the backend raft, with ots, with mixed versions, and
 // with a mirror in a bucket.
 inline constexpr Probe kFirstJournalProbe = Probe::kFencesTaken;
@@ -224,7 +227,9 @@ inline constexpr Probe kFirstSlotProbe = Probe::kSlotsSwept;
 
 inline constexpr std::array<std::string_view, kProbes> kProbeTexts = {
 #define JFS_SIM_PROBE_TEXT(name, text) text,
-    JFS_SIM_PROBES(JFS_SIM_PROBE_TEXT)
+#define JFS_SIM_KNOB_TEXT(name, text, value, unit) "limit on " text,
+    JFS_SIM_PROBES(JFS_SIM_PROBE_TEXT) JFS_KNOBS(JFS_SIM_KNOB_TEXT)
+#undef JFS_SIM_KNOB_TEXT
 #undef JFS_SIM_PROBE_TEXT
 };
 

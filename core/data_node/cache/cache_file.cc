@@ -9,6 +9,7 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/packet.h"
 
@@ -16,9 +17,6 @@ namespace jfs::blocks {
 namespace {
 
 constexpr uint64_t kLabelBytes = 9, kTagBytes = 4;
-// Writes of this size come from a sequential read. They would only push other data out of the page
-// cache, and allocating their range at once saves the kernel more time than it takes.
-constexpr uint64_t kBulkBytes = 1 << 20;
 
 std::string FileNameOf(const CacheKey& key) {
   return Concat(absl::Hex(key.volume), "_", absl::Hex(key.block), "_", absl::Hex(key.stamp), "_",
@@ -94,7 +92,9 @@ absl::StatusOr<CacheFile::Label> CacheFile::Scan(std::vector<bool>* pages) const
 
 absl::Status CacheFile::WritePages(uint64_t begin, std::string_view data, std::string_view sums) {
   CHECK_EQ(begin % page_bytes_, 0u);
-  if (data.size() >= kBulkBytes) {
+  // Writes of this size come from a sequential read. They would only push other data out of the
+  // page cache, and allocating their range at once saves the kernel more time than it takes.
+  if (Reaches(Knob::kCacheBulkBytes, data.size())) {
     file_->Preallocate(begin, data.size());
     JFS_RETURN_IF_ERROR(file_->WriteUncached(begin, data));
   } else if (!data.empty()) {

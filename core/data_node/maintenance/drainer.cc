@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/maintenance/replica_cleaner.h"
 #include "core/ns/api/server_list.h"
@@ -20,7 +21,6 @@ constexpr Duration kPollsToFinish = 10, kPollsToMove = 2, kPollsToSettle = 4;
 constexpr Duration kPollsWithoutMasters = 5;
 // A writer waits 30 s for a server on its own host, and then returns to the rest of its pipeline.
 constexpr Duration kPollsToReturn = 35;
-constexpr size_t kEvacuatedAtOnce = 16;
 
 absl::Status NotExamined() { return absl::UnavailableError("its replicas are being examined"); }
 
@@ -160,9 +160,9 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
   const std::vector<ReplicaMap::Listed> listed = context_.replicas->List();
   std::vector<absl::Status> results(listed.size());
   TaskGroup workers(context_.env);
-  for (size_t first = 0; first < std::min(kEvacuatedAtOnce, listed.size()); ++first) {
+  for (size_t first = 0; first < Capped(Knob::kEvacuatedAtOnce, listed.size()); ++first) {
     workers.Run([&, first] {
-      for (size_t i = first; i < listed.size(); i += kEvacuatedAtOnce) {
+      for (size_t i = first; i < listed.size(); i += LimitOf(Knob::kEvacuatedAtOnce)) {
         if (listed[i].has_writer) {
           results[i] = EvictWriter(goal, listed[i]);
         } else if (goal != Goal::kEvict) {

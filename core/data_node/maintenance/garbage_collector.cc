@@ -3,21 +3,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::blocks {
-namespace {
-
-constexpr size_t kObjectsPerBatch = 500, kBatchesAtOnce = 8;
-
-}  // namespace
 
 std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
                                         std::span<const ObjectId> objects) {
   std::vector<absl::Status> results(objects.size());
   const auto delete_batch = [&](size_t first) {
     std::vector<std::string> names;
-    for (size_t i = first; i < std::min(objects.size(), first + kObjectsPerBatch); ++i) {
+    for (size_t i = first; i < first + Capped(Knob::kObjectsPerBatch, objects.size() - first);
+         ++i) {
       names.push_back(volume->NameOf(objects[i]));
     }
     for (absl::Status& result : volume->store().Delete(names)) {
@@ -26,9 +23,12 @@ std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
     }
   };
   TaskGroup batches(context.env);
-  for (size_t first = 0, begun = 0; first < objects.size(); first += kObjectsPerBatch) {
+  for (size_t first = 0, begun = 0; first < objects.size();
+       first += LimitOf(Knob::kObjectsPerBatch)) {
     batches.Run([&delete_batch, first] { delete_batch(first); });
-    if (++begun % kBatchesAtOnce == 0) batches.Join();
+    if (!Reaches(Knob::kBatchesAtOnce, ++begun)) continue;
+    batches.Join();
+    begun = 0;
   }
   batches.Join();
   return results;

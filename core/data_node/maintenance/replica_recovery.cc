@@ -4,6 +4,7 @@
 #include <set>
 
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_salvage.h"
 #include "core/data_node/pipeline/replica_uploader.h"
@@ -13,7 +14,6 @@ namespace {
 
 using Action = RecoveryTask::Action;
 
-constexpr size_t kMostRunning = 64, kMostStoring = 16;
 // More than a page of recoveries has.
 constexpr size_t kMostReports = 2'000;
 
@@ -38,6 +38,7 @@ bool ReplicaRecovery::busy() {
 }
 
 void ReplicaRecovery::OnTasks(ns::InodeId after, const Tasks& tasks) {
+  if (tasks.next != 0) NoteReached(Knob::kRecoveriesPerPage);
   std::set<ns::InodeId> listed;
   for (const RecoveryTask& task : tasks.recoveries) {
     listed.insert(task.state.file_id);
@@ -61,7 +62,8 @@ bool ReplicaRecovery::Admit(const RecoveryTask& task) {
   }
   const bool stores = task.action == Action::kStore;
   if (task.action == Action::kReport && job.report.has_value()) return false;
-  if (now < job.not_before || running_ >= kMostRunning || (stores && storing_ >= kMostStoring)) {
+  if (now < job.not_before || Reaches(Knob::kRunningRecoveries, running_) ||
+      (stores && Reaches(Knob::kStoringRecoveries, storing_))) {
     return false;
   }
   job.running = true;

@@ -7,6 +7,7 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_reader.h"
 
@@ -14,7 +15,6 @@ namespace jfs::blocks {
 namespace {
 
 constexpr uint32_t kScrubRows = 200, kRecheckedRows = 100;
-constexpr uint64_t kScrubPieceBytes = uint64_t{1} << 20;
 // A request to the store counts as so many bytes at least.
 constexpr uint64_t kRequestBytes = 64 << 10;
 constexpr Duration kQuickPause = 2 * kMillisecond, kSaveEvery = 300 * kSecond;
@@ -25,9 +25,10 @@ enum class Depth : uint8_t { kExistence, kPaced, kAtOnce };
 // Reads what the block has of one extent, and continues *crc32c with it.
 absl::Status ReadExtent(const Context& context, BlockReader* reader, const BlockReader::Part& part,
                         Depth depth, uint32_t* crc32c) {
-  for (uint64_t at = part.start(); at < part.end; at += kScrubPieceBytes) {
+  for (uint64_t at = part.start(); at < part.end; at += LimitOf(Knob::kScrubPieceBytes)) {
     BlockReader::Piece piece;
-    JFS_RETURN_IF_ERROR(reader->Read(at, std::min(part.end, at + kScrubPieceBytes), &piece));
+    JFS_RETURN_IF_ERROR(
+        reader->Read(at, at + Capped(Knob::kScrubPieceBytes, part.end - at), &piece));
     JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
     *crc32c = Crc32c(piece.data, *crc32c);
     const uint64_t cost = std::max<uint64_t>(piece.data.size(), kRequestBytes);

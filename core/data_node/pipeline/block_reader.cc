@@ -7,13 +7,12 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/packet.h"
 
 namespace jfs::blocks {
 namespace {
-
-constexpr uint64_t kScanPieceBytes = 256 << 10;
 
 absl::Status IgnorePiece(uint64_t, std::string_view) { return absl::OkStatus(); }
 
@@ -353,9 +352,9 @@ absl::Status BlockReader::Verify(uint64_t begin, const Piece& piece) const {
 
 absl::Status BlockReader::Scan(uint64_t begin, uint64_t end, Visitor visit) {
   Expect(begin, end, /*certain=*/true);
-  for (uint64_t at = begin; at < end; at += kScanPieceBytes) {
+  for (uint64_t at = begin; at < end; at += LimitOf(Knob::kScanPieceBytes)) {
     Piece piece;
-    JFS_RETURN_IF_ERROR(Read(at, std::min(end, at + kScanPieceBytes), &piece));
+    JFS_RETURN_IF_ERROR(Read(at, at + Capped(Knob::kScanPieceBytes, end - at), &piece));
     JFS_RETURN_IF_ERROR(Verify(at, piece));
     JFS_RETURN_IF_ERROR(visit(at, piece.data));
   }

@@ -8,6 +8,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/replica_uploader.h"
 
@@ -16,8 +17,6 @@ namespace {
 
 // No block has an id with this bit.
 constexpr ns::BlockId kScratchBlock = uint64_t{1} << 63;
-// Under retention, a block has an object for each recent append.
-constexpr size_t kFootersAtOnce = 16;
 
 ns::Object ObjectOf(const Volume& volume, const Footer& footer) {
   const ns::Extent extent = footer.extent();
@@ -46,9 +45,10 @@ absl::StatusOr<std::vector<Footer>> ListFooters(Env* env, Volume* volume, ns::Bl
       }));
   std::vector<absl::StatusOr<Footer>> results(listed.size());
   TaskGroup readers(env);
-  for (size_t first = 0; first < std::min(kFootersAtOnce, listed.size()); ++first) {
+  // Under retention, a block has an object for each recent append.
+  for (size_t first = 0; first < Capped(Knob::kFootersAtOnce, listed.size()); ++first) {
     readers.Run([&, first] {
-      for (size_t i = first; i < listed.size(); i += kFootersAtOnce) {
+      for (size_t i = first; i < listed.size(); i += LimitOf(Knob::kFootersAtOnce)) {
         results[i] = ReadListedFooter(volume, listed[i].first, listed[i].second);
         if (!results[i].ok() && !absl::IsNotFound(results[i].status())) return;
       }

@@ -9,6 +9,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/local_block.h"
 
@@ -21,7 +22,6 @@ constexpr std::string_view kJournalSuffix = ".journal";
 constexpr std::string_view kSpareSuffix = ".spare";
 constexpr std::string_view kCopySuffix = ".data.copy";
 constexpr std::string_view kNewSumsSuffix = ".sums.tmp";  // of ReplaceFile
-constexpr uint64_t kFilePieceBytes = uint64_t{64} << 10;
 constexpr uint64_t kAllocatedBytes = uint64_t{8} << 20;
 
 std::string FileName(ns::BlockId id, std::string_view suffix) {
@@ -226,9 +226,9 @@ absl::StatusOr<OpenBlock> ReplicaFiles::Check(PlantedBugs bugs) const {
   JFS_ASSIGN_OR_RETURN(const std::string header, ReadHeaderBytes());
   std::optional<LocalBlockCheck> check = LocalBlockCheck::Begin(header, bugs);
   if (!check) return absl::DataLossError(Concat("the header of block ", id_, " is corrupt"));
-  std::string data(kFilePieceBytes, '\0');
-  std::string sums(kFilePieceBytes / kChunkBytes * kSumBytes, '\0');
-  for (uint64_t offset = 0;; offset += kFilePieceBytes) {
+  std::string data(LimitOf(Knob::kFilePieceBytes), '\0');
+  std::string sums(LimitOf(Knob::kFilePieceBytes) / kChunkBytes * kSumBytes, '\0');
+  for (uint64_t offset = 0;; offset += LimitOf(Knob::kFilePieceBytes)) {
     JFS_ASSIGN_OR_RETURN(const uint64_t data_bytes, data_->Read(offset, data.size(), data.data()));
     JFS_ASSIGN_OR_RETURN(
         const uint64_t sum_bytes,
@@ -241,7 +241,7 @@ absl::StatusOr<OpenBlock> ReplicaFiles::Check(PlantedBugs bugs) const {
       if (!in.ok() || !check->Add(chunk, sum)) return check->block();
       rest.remove_prefix(chunk.size());
     }
-    if (data_bytes < kFilePieceBytes) return check->block();
+    if (!Reaches(Knob::kFilePieceBytes, data_bytes)) return check->block();
   }
 }
 
@@ -282,7 +282,7 @@ absl::Status ReplicaFiles::CopyData(Disk* disk, const std::string& name, uint64_
   JFS_ASSIGN_OR_RETURN(const std::unique_ptr<File> copy, disk->Open(name, Disk::Mode::kNew));
   if (write_prefix) JFS_RETURN_IF_ERROR(write_prefix(copy.get()));
   const uint64_t bytes = end - start_, shift = write_prefix ? start_ : 0;
-  std::string piece(std::min(bytes, kFilePieceBytes), '\0');
+  std::string piece(Capped(Knob::kFilePieceBytes, bytes), '\0');
   for (uint64_t at = 0, got = 1; at < bytes && got > 0; at += got) {
     const uint64_t wanted = std::min<uint64_t>(piece.size(), bytes - at);
     JFS_ASSIGN_OR_RETURN(got, data_->Read(at, wanted, piece.data()));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::blocks {
@@ -10,7 +11,6 @@ namespace {
 
 // An owner can be busy with the block store. After this time its client has given up, too.
 constexpr Duration kReleaseTimeout = 60 * kSecond;
-constexpr size_t kMostFinalLengths = 100'000;
 
 }  // namespace
 
@@ -249,7 +249,7 @@ std::optional<uint64_t> ReplicaMap::FindFinalLength(ns::BlockId id, uint64_t gen
 // REQUIRES: the monitor is held.
 void ReplicaMap::Remember(ns::BlockId id, FinalLength length) {
   if (final_lengths_.insert_or_assign(id, length).second) final_order_.push_back(id);
-  if (final_order_.size() <= kMostFinalLengths) return;
+  if (!Exceeds(Knob::kFinalLengths, final_order_.size())) return;
   const FinalLength oldest = final_lengths_.extract(final_order_.front()).mapped();
   final_order_.pop_front();
   known_from_ = std::max(known_from_, oldest.generation_stamp + 1);

@@ -3,18 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/knobs.h"
+
 namespace jfs::blocks {
-namespace {
-
-// Each takes a descriptor.
-constexpr size_t kMostSpareFiles = 32;
-
-}  // namespace
 
 void SpareFiles::Put(Spare spare) {
   const MonitorLock lock(*monitor_);
   spares_.push_back(std::move(spare));
-  if (spares_.size() <= kMostSpareFiles) return;
+  // Each takes a descriptor.
+  if (!Exceeds(Knob::kSpareFiles, spares_.size())) return;
   (void)spares_.front().disk->Remove(spares_.front().name);
   spares_.erase(spares_.begin());
 }

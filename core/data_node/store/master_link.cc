@@ -1,13 +1,9 @@
 #include "core/data_node/store/master_link.h"
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::blocks {
-namespace {
-
-constexpr uint32_t kStampsAtOnce = 256;
-
-}  // namespace
 
 uint64_t MasterLink::cluster() {
   const MonitorLock lock(*monitor_);
@@ -51,13 +47,14 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
     // Who has waited for an attempt that failed does not wait for another one.
     if (count_attempts(0) != attempts) JFS_RETURN_IF_ERROR(last_attempt_);
     const absl::StatusOr<ns::NewStamps> stamps =
-        Ask<ns::NewStamps>(ns::ReserveStamps{kStampsAtOnce});
+        Ask<ns::NewStamps>(ns::ReserveStamps{LimitOf(Knob::kStampsAtOnce)});
     last_attempt_ = stamps.status();
     count_attempts(1);
     JFS_RETURN_IF_ERROR(last_attempt_);
     next_stamp_ = stamps->first;
     stamps_end_ = stamps->first + stamps->count;
   }
+  if (next_stamp_ + 1 == stamps_end_) NoteReached(Knob::kStampsAtOnce);
   return next_stamp_++;
 }
 

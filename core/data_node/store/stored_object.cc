@@ -7,6 +7,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/task_group.h"
 
@@ -53,11 +54,11 @@ absl::StatusOr<Footer> ReadWithFooter(const StoredObject& stored, uint64_t offse
 // Fills all of *sums from the chunk at `begin` on. Every read of checksums includes the footer,
 // which ties them, and so the data, to the extent.
 absl::Status ReadSumsAt(Env* env, const StoredObject& stored, uint64_t begin, std::string* sums) {
-  // Reading so much in vain is cheaper than another request.
-  constexpr uint64_t kMostSkippedBytes = 16 << 10;
   const uint64_t offset = stored.extent.bytes() + begin / kChunkBytes * kSumBytes;
   const uint64_t wanted = sums->size(), rest = ObjectBytes(stored.extent.bytes()) - offset;
-  if (rest - wanted <= kMostSkippedBytes) return ReadWithFooter(stored, offset, sums).status();
+  // Reading so much in vain is cheaper than another request.
+  if (!Exceeds(Knob::kSkippedSumBytes, rest - wanted))
+    return ReadWithFooter(stored, offset, sums).status();
   return ReadBoth(
       env, [&] { return stored.VerifyFooter().status(); },
       [&] { return ReadRange(stored, offset, sums); });

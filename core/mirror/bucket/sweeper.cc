@@ -7,15 +7,11 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/mirror/bucket/layout.h"
 #include "core/mirror/bucket/slot.h"
 
 namespace jfs::mirror {
-namespace {
-
-constexpr uint64_t kNamesAtOnce = 1000;
-
-}  // namespace
 
 Sweeper::Sweeper(const UploadLimits& limits, UploadIo* io)
     : retention_(limits.bucket.retention),
@@ -92,7 +88,8 @@ void Sweeper::OnFirstSlot(const ObjectOutcome& outcome) {
 
 void Sweeper::DeleteSlots() {
   std::vector<std::string> names;
-  for (deleting_to_ = swept_; deleting_to_ < begun_.floor.keep_from && names.size() < kNamesAtOnce;
+  for (deleting_to_ = swept_;
+       deleting_to_ < begun_.floor.keep_from && !Reaches(Knob::kSweptNames, names.size());
        ++deleting_to_) {
     if (first_slots_.contains(deleting_to_)) continue;
     names.push_back(SlotName(deleting_to_));
@@ -119,7 +116,8 @@ void Sweeper::OnManifest(const ObjectOutcome& outcome) {
 
 void Sweeper::List() {
   if (listed_to_.has_value())
-    return Send(Stage::kList, ListObjects(kCheckpointFolder, *listed_to_, kNamesAtOnce));
+    return Send(Stage::kList,
+                ListObjects(kCheckpointFolder, *listed_to_, LimitOf(Knob::kSweptNames)));
   if (!unseen_.empty()) loss_ = *unseen_.begin() + " is missing";
   backoff_.Succeeded();
   backoff_.Rest(io_->now(), interval());

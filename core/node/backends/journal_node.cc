@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/mirror/tablestore/rows/tables.h"
 #include "core/node/startup/applied_row.h"
@@ -25,7 +26,6 @@ constexpr Duration kFlushInterval = 120 * kSecond;
 // Masters have no numbers here. This one stands for whoever leads instead of this master.
 constexpr NodeId kAnotherMaster = NodeId(2);
 
-constexpr int kRowsClearedAtOnce = 5000;
 // Tells the calls of the two readers apart.
 constexpr uint64_t kJournalReader = 0;
 constexpr uint64_t kTableReader = uint64_t{1} << 62;
@@ -407,7 +407,7 @@ absl::StatusOr<bool> JournalNode::ClearState() {
   int rows = 0;
   // Rows that were deleted a moment ago would make each scan longer.
   const auto at = store_->Scan(loading_->cleared_to, "");
-  for (; at->Valid() && rows < kRowsClearedAtOnce; at->Next()) {
+  for (; at->Valid() && !Reaches(Knob::kRowsClearedAtOnce, rows); at->Next()) {
     if (at->key() == kLoadingKey || at->key() == kAppliedKey) continue;
     batch.Delete(at->key());
     loading_->cleared_to = std::string(at->key());

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/hash.h"
+#include "core/base/knobs.h"
 #include "core/base/overload.h"
 #include "core/base/status_macros.h"
 #include "core/node/startup/startup.h"
@@ -15,8 +16,6 @@
 namespace jfs::node {
 namespace {
 
-// Changes that the mirror may lack while disks are low and rows of deleted trees are removed.
-constexpr uint64_t kMaxUnmirrored = 10'000;
 // The same in bytes, if the journal is the log. Until it has them, the changes are in memory.
 constexpr uint64_t kMaxHeldBytes = 16 << 20;
 
@@ -170,8 +169,10 @@ void LeaderTasks::FinishDeletes(const StepContext& step) {
   finish_deletes_applied_ = applier_->applied().index;
   // Each deleted row adds one to the outbox, and these must not pile up where space is short.
   const ns::Namespace::MirrorStatus mirror = state().mirror();
-  const bool disks_short = step.raft.disks_low && mirror.record.recording() &&
-                           state().position().sequence() > mirror.record.mirrored + kMaxUnmirrored;
+  const uint64_t sequence = state().position().sequence();
+  const bool disks_short =
+      step.raft.disks_low && mirror.record.recording() &&
+      Exceeds(Knob::kMaxUnmirrored, sequence - std::min(sequence, mirror.record.mirrored));
   const bool memory_short = mirror.record.whole && mirror.outbox_bytes > kMaxHeldBytes &&
                             mirror_->recoverable(state()) < mirror.record.last;
   // Snapshots multiply the rows that change, and an overflow would leave a gap in the retention.

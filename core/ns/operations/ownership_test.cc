@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/knobs.h"
 #include "core/base/random.h"
 #include "core/kv/watched/watched_view.h"
 #include "core/ns/api/codec.h"
@@ -383,7 +384,7 @@ TEST(HoldTest, TheOldestAreMerged) {
   const Position now = cluster.ns().position();
   cluster.Run(MirrorProgress{now.sequence()});
   cluster.Run(HoldObjects{1, 0, kMinute});
-  for (uint64_t id = 2; id < HoldTable::kMaxHolds + 5; ++id) {
+  for (uint64_t id = 2; id < LimitOf(Knob::kHolds) + 5; ++id) {
     cluster.Run(HoldObjects{id, now.packed, kMinute});
   }
   cluster.Run(HoldObjects{2, 0, 0});

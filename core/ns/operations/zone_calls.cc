@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/refusal.h"
 #include "core/ns/operations/operations.h"
@@ -18,7 +19,7 @@ namespace {
 using Progress = Reencryption::State;
 
 // The effort of one ListOldEdeks, in rows.
-constexpr uint64_t kMaxEdekEffort = 4096, kXAttrBytesPerRow = 256;
+constexpr uint64_t kXAttrBytesPerRow = 256;
 
 // Resolves the path of a superuser's call, and finds its zone.
 absl::StatusOr<std::optional<Reply>> WalkToZone(Transaction* tx, const CallContext& call,
@@ -190,8 +191,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   const std::string all = PrefixOf(Prefix::kXAttr);
   const XAttrName wanted = EdekXAttrName();
   const auto at = view.Scan(std::clamp(page.from, all, EndOf(all)), EndOf(all));
-  for (uint64_t effort = 0;
-       at->Valid() && effort < kMaxEdekEffort && page.files.size() < std::max(query.limit, 1u);
+  for (uint64_t effort = 0; at->Valid() && !Reaches(Knob::kEdekEffort, effort) &&
+                            page.files.size() < std::max(query.limit, 1u);
        at->Next()) {
     effort += 1 + (at->key().size() + at->value().size()) / kXAttrBytesPerRow;
     InodeId id = 0;

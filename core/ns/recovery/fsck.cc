@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/ns/recovery/fsck_rows.h"
 #include "core/ns/tables/hold_table.h"
@@ -294,7 +295,7 @@ class Checker {
       }
     }
     if (branches.size() > 1) findings_.Add("the volumes are of ", branches.size(), " branches");
-    if (rows_.holds > HoldTable::kMaxHolds) findings_.Add("there are ", rows_.holds, " holds");
+    if (rows_.holds > LimitOf(Knob::kHolds)) findings_.Add("there are ", rows_.holds, " holds");
   }
 
   void CheckRetryRows() {

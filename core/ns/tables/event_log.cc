@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/archive.h"
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/ns/rows/keys.h"
 
@@ -16,9 +17,8 @@ namespace {
 constexpr uint8_t kEventRowVersion = 1;
 // Sizes of decoded events. A command with more than the second, such as a mkdirs of a thousand
 // levels below a very deep directory, is recorded as a gap.
-constexpr uint64_t kFullEventRowBytes = 64 << 10, kMaxCommandEventBytes = 32 << 20;
-constexpr uint64_t kFullEventPageBytes = 1 << 20;
-constexpr size_t kEventRowsAhead = 64, kMaxTrimmedEventRows = 4096;
+constexpr uint64_t kMaxCommandEventBytes = 32 << 20;
+constexpr size_t kMaxTrimmedEventRows = 4096;
 
 uint64_t BytesOfEvent(const FileEvent& event) {
   uint64_t bytes = 64 + event.path.size() + event.target.size() + event.owner.size() +
@@ -89,7 +89,8 @@ bool DecodeRecord(std::string_view bytes, EventRow* row) {
   const WallMillis time(in.Varint());
   uint64_t position = row->previous, decoded = 0;
   std::string path;
-  while (in.ok() && !in.rest().empty() && decoded <= kFullEventRowBytes + kMaxCommandEventBytes) {
+  while (in.ok() && !in.rest().empty() &&
+         decoded <= LimitOf(Knob::kEventRowBytes) + kMaxCommandEventBytes) {
     position += in.Varint();
     path.resize(in.VarintUpTo(path.size()));
     path += in.Bytes();
@@ -122,7 +123,7 @@ absl::StatusOr<EventPage> ReadEvents(const kv::View& view, const CountersRecord&
     for (FileEvent& event : row.events) {
       if (event.position < from) continue;
       if (event.position > page.last &&
-          (events >= std::max(query.limit, 1u) || bytes >= kFullEventPageBytes))
+          (events >= std::max(query.limit, 1u) || Reaches(Knob::kEventPageBytes, bytes)))
         return page;
       page.last = event.position;
       ++events;
@@ -152,7 +153,7 @@ void EventLog::EndCommand(bool mutation, CountersRecord* counters, RowWriter* ro
     row_.events[ended_].time = counters->wall;
   }
   row_bytes_ += bytes;
-  if (row_bytes_ >= kFullEventRowBytes) Flush(counters, rows);
+  if (Reaches(Knob::kEventRowBytes, row_bytes_)) Flush(counters, rows);
 }
 
 void EventLog::Flush(CountersRecord* counters, RowWriter* rows) {
@@ -178,7 +179,7 @@ absl::Status EventLog::ReadAhead(const kv::View& view) {
   const std::string all = PrefixOf(Prefix::kEvents);
   // Not from the first key: the store would have to skip all that were deleted.
   const auto at = view.Scan(std::max(all, read_through_ + '\0'), EndOf(all));
-  for (; at->Valid() && oldest_.size() < kEventRowsAhead; at->Next()) {
+  for (; at->Valid() && !Reaches(Knob::kEventRowsAhead, oldest_.size()); at->Next()) {
     Decoder in(at->value());
     const EventRow head = DecodeEventRowHead(&in);
     if (!in.ok()) return CorruptRow(at->key());

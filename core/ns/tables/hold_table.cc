@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/knobs.h"
 #include "core/ns/rows/keys.h"
 
 namespace jfs::ns {
@@ -47,7 +48,7 @@ void HoldTable::Put(uint64_t id, const HoldRecord& hold, const CountersRecord& n
   }
   for (const uint64_t other_id : ended) Remove(other_id, rows);
   if (MillisLeft(hold, now) > 0) Insert(id, hold, rows);
-  while (holds_.size() > kMaxHolds) MergeOldest(now, rows);
+  while (Exceeds(Knob::kHolds, holds_.size())) MergeOldest(now, rows);
 }
 
 void HoldTable::Clear(RowWriter* rows) {

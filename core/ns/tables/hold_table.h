@@ -1,7 +1,6 @@
 #ifndef CORE_NS_TABLES_HOLD_TABLE_H_
 #define CORE_NS_TABLES_HOLD_TABLE_H_
 
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string_view>
@@ -20,8 +19,7 @@ uint64_t MillisLeft(const HoldRecord& hold, const CountersRecord& now);
 // mutation may change them. An expired hold therefore keeps its row until the next Put.
 class HoldTable {
  public:
-  static constexpr size_t kMaxHolds = 1000;
-  // Beyond that number, the oldest holds are merged into one with this id, which covers all that
+  // Beyond Knob::kHolds, the oldest holds are merged into one with this id, which covers all that
   // they covered. It ends with the last of them, even if they are released earlier.
   static constexpr uint64_t kMergedId = UINT64_MAX;
 

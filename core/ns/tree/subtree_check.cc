@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/refusal.h"
 #include "core/ns/rows/keys.h"
@@ -14,7 +15,6 @@ namespace {
 
 // If a change takes more rows than this to check, the whole check begins again.
 constexpr uint64_t kMaxRowsOfChange = 64;
-constexpr size_t kChildrenAhead = 16;
 
 Access AccessFor(SubtreeCheck::Kind kind) {
   return kind == SubtreeCheck::Kind::kRemove ? Access::kAll : Access::kReadExecute;
@@ -80,7 +80,7 @@ absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
   if (kind_ == Kind::kSummary) {
     const std::string entries = EntriesOf(frame->id);
     JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(view, EntryKey(frame->id, frame->last) + '\0',
-                                                   EndOf(entries), kChildrenAhead));
+                                                   EndOf(entries), LimitOf(Knob::kChildrenAhead)));
     for (const auto& [key, value] : rows) {
       EntryRecord entry;
       const bool absent = snapshot_ != 0 && value.empty();
@@ -88,11 +88,12 @@ absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
       frame->ahead.emplace_back(entry.directory, key.substr(entries.size()));
     }
   } else {
-    JFS_ASSIGN_OR_RETURN(const std::vector<InodeId> ids,
-                         ReadSubdirectories(view, frame->id, frame->last, kChildrenAhead));
+    JFS_ASSIGN_OR_RETURN(
+        const std::vector<InodeId> ids,
+        ReadSubdirectories(view, frame->id, frame->last, LimitOf(Knob::kChildrenAhead)));
     for (const InodeId id : ids) frame->ahead.emplace_back(id, "");
   }
-  frame->ends = frame->ahead.size() < kChildrenAhead;
+  frame->ends = !Reaches(Knob::kChildrenAhead, frame->ahead.size());
   std::reverse(frame->ahead.begin(), frame->ahead.end());
   return absl::OkStatus();
 }

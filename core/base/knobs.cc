@@ -1,0 +1,7 @@
+#include "core/base/knobs.h"
+
+namespace jfs {
+
+KnobStates* simulated_knobs = nullptr;
+
+}  // namespace jfs
