@@ -32,7 +32,7 @@ class LivenessCheck {
   void OnServed(const HostPort& master);
 
  private:
-  const Duration base_;
+  Duration base_;
   // It doubles with each failover, until another master serves. So a client that was wrong about a
   // congested leader gives it more time.
   Duration interval_;

@@ -18,9 +18,13 @@ BlockStore::BlockStore(World* world, Probes* probes, BlockStoreOptions options)
   // One call of a real store makes several requests.
   const Ratio rate = {1, 5 * options.lost.denominator};
   if (options.kind == BlockStoreOptions::Kind::kBucket) {
-    bucket_ = std::make_unique<BucketSite>(BucketSite{
-        world, rate, Bucket(kPartBytes / 8 * 5, DrawCrc32cMode(world)), [this] { RecordBucket(); },
-        has_room, std::min<uint64_t>(options.latency_high / kMillisecond, 50)});
+    bucket_ = std::make_unique<BucketSite>(
+        BucketSite{world, rate, Bucket(kPartBytes / 8 * 5, DrawCrc32cMode(world)), [] {}, has_room,
+                   std::min<uint64_t>(options.latency_high / kMillisecond, 50)});
+    // The host names the bucket, so a path is a slash and a name.
+    bucket_->bucket.on_change = [this](const std::string& path, const std::string* bytes) {
+      Record(path.substr(1), bytes);
+    };
   } else if (options.kind == BlockStoreOptions::Kind::kDirectory) {
     files_ = std::make_unique<FileSystem>(
         world, DecisionKey::Of(5001),
@@ -39,6 +43,7 @@ void BlockStore::MoveTo(const std::string& uri) {
 }
 
 bool BlockStore::HasRoom(uint64_t bytes) const {
+  if (world_->now() < full_until_) return false;
   if (options_.capacity == UINT64_MAX || world_->frozen()) return true;
   for (const auto& [name, object] : objects_) bytes += object.size();
   if (bytes > options_.capacity) world_->Trace("!store", "is full");
@@ -47,8 +52,8 @@ bool BlockStore::HasRoom(uint64_t bytes) const {
 
 void BlockStore::Record(const std::string& name, const std::string* bytes) {
   if (bytes == nullptr) {
-    objects_.erase(name);
     deleted_.insert(name);
+    if (const auto gone = objects_.extract(name); gone && on_delete_) on_delete_(gone.mapped());
     return;
   }
   if (deleted_.contains(name)) probes_->Hit(Probe::kPutsAfterDelete);
@@ -56,19 +61,6 @@ void BlockStore::Record(const std::string& name, const std::string* bytes) {
   if (!added) probes_->Hit(Probe::kPutsRepeated);
   if (!added && at->second != *bytes) {
     Violate("blocks", absl::StrCat("object ", name, " was written with two contents"));
-  }
-}
-
-// The host names the bucket, so a path is a slash and a name.
-void BlockStore::RecordBucket() {
-  const std::map<std::string, std::string>& stored = bucket_->bucket.objects;
-  for (const auto& [path, bytes] : stored) {
-    const auto known = objects_.find(path.substr(1));
-    if (known == objects_.end() || known->second != bytes) Record(path.substr(1), &bytes);
-  }
-  for (auto at = objects_.begin(); objects_.size() > stored.size();) {
-    const std::string name = (at++)->first;
-    if (!stored.contains("/" + name)) Record(name, nullptr);
   }
 }
 

@@ -2,6 +2,7 @@
 #define SIM_BLOCK_STORE_BLOCK_STORE_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -58,6 +59,7 @@ class BlockStore {
   FileSystem* files() { return files_.get(); }
   bool HasRoom(uint64_t bytes) const;
   void set_capacity(uint64_t bytes) { options_.capacity = bytes; }
+  void FillUntil(Micros until) { full_until_ = until; }
 
   // The requests to a kMap. `who` identifies the request, uniquely in the whole run.
   void Put(DecisionKey who, std::string name, std::string bytes, Done done);
@@ -79,6 +81,10 @@ class BlockStore {
   // Returns the first object whose name ends so, or null.
   const std::string* FindBySuffix(std::string_view suffix) const;
   bool WasDeleted(const std::string& name) const { return deleted_.contains(name); }
+  // `watcher` gets the bytes of each object right after its deletion.
+  void WatchDeletions(std::function<void(const std::string&)> watcher) {
+    on_delete_ = std::move(watcher);
+  }
 
  private:
   using Effect = absl::AnyInvocable<void() &&>;
@@ -86,11 +92,12 @@ class BlockStore {
   void Request(DecisionKey who, Effect effect, Done done);
   // Notes that the object was written, or with null deleted.
   void Record(const std::string& name, const std::string* bytes);
-  void RecordBucket();
 
   World* world_;
   Probes* probes_;
   BlockStoreOptions options_;
+  Micros full_until_;
+  std::function<void(const std::string&)> on_delete_;
   std::string uri_;
   std::map<std::string, std::string> objects_;
   std::set<std::string> deleted_;  // all names that ever were

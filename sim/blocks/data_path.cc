@@ -12,6 +12,7 @@
 #include "sim/blocks/data_server.h"
 #include "sim/blocks/rehearsal.h"
 #include "sim/blocks/snapshot_reader.h"
+#include "sim/blocks/strike_data_server.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -250,40 +251,11 @@ void DataPath::RunNemesis() {
 
 void DataPath::Strike(size_t index, Dice* dice) {
   DataServer* const server = servers_[index].get();
-  const auto strikes = [&](FaultKind kind, uint32_t one_in) {
-    return dice->Fault(kind, {1, one_in}, index + 1);
-  };
-  using Loss = DataServer::Loss;
-  const Loss loss = dice->Percent(10)   ? Loss::kDisk
-                    : dice->Percent(60) ? Loss::kUnsynced
-                                        : Loss::kNothing;
-  const Duration time = dice->Between(kMillisecond, dice->Percent(50) ? kSecond : 10 * kSecond);
-  if (strikes(FaultKind::kDataServerCrash, 50)) server->Crash(loss, time);
-  if (strikes(FaultKind::kDrain, 100)) server->Stop(time, dice->Percent(50));
-  if (strikes(FaultKind::kDrain, 200)) server->EvictWriters();
-  if (strikes(FaultKind::kDrain, 150)) {
-    operator_.Spawn([server, time] {
-      server->Drain(true, 2 * time);
-      server->Stop(time, /*replace=*/true);
-    });
-  }
-  StagingDisk& disk = server->disk(dice->Between(0, 1));
-  if (strikes(FaultKind::kDataDiskError, 120))
-    disk.MakeReadOnlyUntil(site_.world->now() + 2 * time);
-  if (strikes(FaultKind::kDataServerSilent, 70)) server->Pause(time);
-  if (strikes(FaultKind::kDataServerAbsent, 250)) {
-    server->Crash(loss, kTimeouts.gone + 2 * time);
-  }
-  if (strikes(FaultKind::kDataDiskError, 150)) {
-    disk.FillUntil(site_.world->now() + time);
-  }
-  if (strikes(FaultKind::kDataDiskRot, 10)) disk.Rot();
-  if (strikes(FaultKind::kDataDiskRot, 8)) server->cache_disk().RotCache();
-  if (strikes(FaultKind::kDataDiskError, 100))
-    server->cache_disk().FillUntil(site_.world->now() + time);
+  const Duration time = StrikeDataServer(server, index + 1, {&operator_, kTimeouts.gone}, dice);
   // A server that has never joined a cluster would join that one.
   const auto self = server->DescribeIfCalm();
-  if (self.has_value() && self->cluster != 0 && strikes(FaultKind::kEmptyMasters, 100)) {
+  if (self.has_value() && self->cluster != 0 &&
+      dice->Fault(FaultKind::kEmptyMasters, {1, 100}, index + 1)) {
     empty_masters_.push_back(
         std::make_unique<SoloMaster>(site_.world, kv::MemoryStore::Map(), options_));
     empty_masters_.back()->Apply(ns::CreateNamespace{site_.namespace_name});

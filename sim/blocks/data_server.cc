@@ -137,7 +137,9 @@ DataServer::DataServer(Site* site, uint64_t number)
   const auto on_fault = [this](ns::BlockId block) {
     Trouble(0);
     Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
-    if (block != 0) site_->oracle->OnCorruption(id_, block);
+    if (block == 0) return;
+    Damage(0);
+    site_->oracle->OnCorruption(id_, block);
   };
   for (uint64_t i = 0; i < (number % 3 == 1 ? 2 : 1); ++i) {
     disks_.emplace_back(
@@ -170,6 +172,11 @@ void DataServer::Main() {
   std::vector<blocks::Disk*> disks;
   for (StagingDisk& one : disks_) disks.push_back(&one);
   leaving_ = false;
+  if (site_->network != nullptr) {
+    const auto list = std::make_shared<net::MasterList>(site_->network->addresses());
+    client_ = std::make_unique<MasterClient>(site_->world, site_->network, dice_.Next(),
+                                             net::MasterSelector::Options{.masters = list});
+  }
   while (node_ == nullptr) {
     auto opened = blocks::DataNode::Open(
         this, disks, this, {{site_->namespace_name, site_->store->uri(), store, !caches.empty()}},
@@ -182,7 +189,7 @@ void DataServer::Main() {
   id_ = node_->id();
   site_->servers[id_] = this;
   Log(Severity::kInfo, Concat("starts as ", id_));
-  if (!node_->Start().ok()) {
+  if (!StartTasks().ok()) {
     site_->world->After(0, [this] { Crash(Loss::kNothing, kSecond); });
     Sleep(kSecond);
   }
@@ -191,14 +198,28 @@ void DataServer::Main() {
     self.address = "10.0.0.1";
     self.host_name = "data";
     self.data_port = self.ipc_port = self.http_port = static_cast<uint16_t>(number_);
-    if (!leaving_) masters()->Heartbeat(self);
+    if (!leaving_) SendHeartbeat(self);
     // Short runs would be over before the masters know that the server is ready.
     Sleep(!self.ready && ++beats < 5 ? kHeartbeatEvery / 20 : kHeartbeatEvery);
   }
 }
 
+absl::Status DataServer::StartTasks() {
+  JFS_RETURN_IF_ERROR(node_->Start());
+  if (client_ == nullptr) return absl::OkStatus();
+  chooser_ =
+      std::make_unique<blocks::LeaderChooser>(client_->list(), client_.get(), node_->context());
+  return chooser_->Start();
+}
+
+void DataServer::SendHeartbeat(const blocks::DataServerInfo& self) {
+  if (chooser_ == nullptr) return masters()->Heartbeat(self);
+  chooser_->SetLeaders(site_->network->Heartbeat(self));
+}
+
 void DataServer::Kill() {
   threads_.Kill();
+  chooser_.reset();
   node_.reset();
 }
 
@@ -279,12 +300,18 @@ void DataServer::Crash(Loss loss, Duration down) {
   if (loss != Loss::kNothing) cache_disk_.CutPower();
   if (loss == Loss::kDisk) {
     site_->probes->Hit(Probe::kServerDisksLost);
+    Damage(0);
     site_->oracle->OnCorruption(id_, 0);
     std::ranges::for_each(disks_, &StagingDisk::Empty);
     // With an empty disk, it would rightly join the other cluster.
     misdirected_until_ = {};
   }
   site_->world->After(down, [this] { Start(); });
+}
+
+void DataServer::Vanish(Loss loss, Duration down) {
+  Damage(down);
+  Crash(loss, down);
 }
 
 void DataServer::ReplaceMachine(Duration down) {
@@ -411,12 +438,12 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
     Trouble(delay);
     Sleep(delay);
   }
-  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, masters()->AskBriefly([&](auto& manager) {
-    return manager.PlanCall(request);
-  }));
-  if (answer.reply.code != ns::Code::kOk)
-    return absl::FailedPreconditionError("the masters refuse");
-  blocks::MasterResponse response = answer.manager->Respond(request, answer.reply, Now());
+  const auto ask_leader = [&] {
+    const auto answer = masters()->Ask([&](auto& manager) { return manager.PlanCall(request); });
+    return RespondToDataServer(request, answer, Now());
+  };
+  JFS_ASSIGN_OR_RETURN(blocks::MasterResponse response,
+                       client_ != nullptr ? client_->Call(request) : ask_leader());
   const bool fenced = response.cluster_mode.kind == ns::ClusterMode::Kind::kSuperseded;
   fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
   return response;

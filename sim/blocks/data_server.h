@@ -15,6 +15,7 @@
 #include "core/data_node/data_node.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/content_oracle.h"
+#include "sim/blocks/master_client.h"
 #include "sim/blocks/master_group.h"
 #include "sim/blocks/pipe.h"
 #include "sim/blocks/staging_disk.h"
@@ -41,6 +42,8 @@ struct Site {
   bool policies = false;      // writers give files storage policies
   Micros last_takeover = {};  // of a replica from its writer, on any server
   bool snapshots = false;     // a client takes them, and writers report their lengths
+  // If set, data servers find the leader by themselves, instead of calling `masters`.
+  MasterNetwork* network = nullptr;
 };
 
 // The machine of a data server. Its process is the blocks::DataNode of `nameraft-data`, on
@@ -69,6 +72,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   enum class Loss : uint8_t { kNothing, kUnsynced, kDisk };
   void Crash(Loss loss, Duration down);
+  // The same for longer than a block recovery waits.
+  void Vanish(Loss loss, Duration down);
   // Stops the process as SIGTERM does. With `replace`, a new machine starts if the process has
   // called that safe, and has nothing in lost+found.
   void Stop(Duration down, bool replace);
@@ -90,6 +95,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   const std::string& id() const { return id_; }
   // Returns whether a fault has struck this server or its connections since then.
   bool TroubledSince(Micros time) const { return troubled_until_ >= time; }
+  // Returns whether a fault may have destroyed a replica since then, or hidden it from a recovery.
+  bool DamagedSince(Micros time) const { return damaged_until_ >= time; }
   // Returns whether one process has run since then, and was not told to stop.
   bool RunsSince(Micros time) const { return node_ != nullptr && !leaving_ && started_ <= time; }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
@@ -114,12 +121,15 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   class Connection;
 
   void Main();
+  absl::Status StartTasks();
+  void SendHeartbeat(const blocks::DataServerInfo& self);
   void Kill();
   void ReplaceMachine(Duration down);
   // Sometimes suspends the process right here, at a call of this kind.
   enum class Callee : uint8_t { kDisk, kStore, kPeer, kMasters };
   void MayPause(Callee callee);
   void Trouble(Duration time) { troubled_until_ = std::max(troubled_until_, Now() + time); }
+  void Damage(Duration time) { damaged_until_ = std::max(damaged_until_, Now() + time); }
   void Trace(std::string_view fault);
   MasterGroup* masters() { return Now() < misdirected_until_ ? misdirected_ : site_->masters; }
 
@@ -130,9 +140,11 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   StagingDisk cache_disk_;
   std::string id_;
   bool halted_ = false, leaving_ = false;
-  Micros started_, troubled_until_, misdirected_until_, fenced_until_;
+  Micros started_, troubled_until_, damaged_until_, misdirected_until_, fenced_until_;
   MasterGroup* misdirected_ = nullptr;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts
+  std::unique_ptr<MasterClient> client_;    // these two need Site::network
+  std::unique_ptr<blocks::LeaderChooser> chooser_;
   Threads threads_;
 };
 

@@ -31,8 +31,6 @@ class MasterGroup {
   // Returns the leader's answer, which may be a refusal, or the error of `plan`. Unavailable if
   // nobody knows whether the call was executed.
   virtual absl::StatusOr<Answer> Ask(Planner plan) = 0;
-  // The same for a data server, which may give up sooner than a client.
-  virtual absl::StatusOr<Answer> AskBriefly(Planner plan) { return Ask(plan); }
   virtual void Heartbeat(const blocks::DataServerInfo& server) = 0;
   virtual void Leave(const std::string& server) = 0;
   // Returns the state of the master that this number picks, which may lag.

@@ -18,6 +18,7 @@ namespace jfs::sim {
 namespace {
 
 constexpr size_t kNamesInPage = 3;
+constexpr char kDateHeaderFormat[] = "%a, %d %b %Y %H:%M:%S GMT";
 
 // For headers and for the parameters of the query.
 template <typename Fields>
@@ -67,7 +68,23 @@ std::string Bucket::BeginUpload(const std::string& path, WallMillis now) {
   return id;
 }
 
+void Bucket::Put(const std::string& path, std::string content) {
+  objects[path] = std::move(content);
+  modified_[path] = now_;
+  on_change(path, &objects[path]);
+}
+
+void Bucket::Erase(const std::string& path) {
+  modified_.erase(path);
+  if (objects.erase(path) > 0) on_change(path, nullptr);
+}
+
+std::string Bucket::FormatModified(const char* format, const std::string& path) const {
+  return modified_.contains(path) ? FormatWall(format, modified_.at(path)) : "";
+}
+
 s3::HttpAnswer Bucket::Serve(const s3::Request& request, WallMillis now) {
+  now_ = now;
   const bool announced = FindField(request.headers, "x-amz-checksum-algorithm") == "CRC32C";
   if (crc32c_mode == Crc32cMode::kRejects &&
       (announced || FindField(request.headers, s3::kCrc32cHeader))) {
@@ -93,11 +110,15 @@ s3::HttpAnswer Bucket::Serve(const s3::Request& request, WallMillis now) {
     if (exists && if_absent) return Error(412, "PreconditionFailed");
     if (exists && is_oss && FindField(request.headers, "x-oss-forbid-overwrite") == "true")
       return Error(409, "FileAlreadyExists");
-    objects[request.path] = request.body;
+    Put(request.path, request.body);
     return {.status = 200, .etag = EtagOf(request.body)};
   }
-  if (request.method != "DELETE") return Read(request);
-  objects.erase(request.path);
+  if (request.method != "DELETE") {
+    s3::HttpAnswer answer = Read(request);
+    answer.last_modified = FormatModified(kDateHeaderFormat, request.path);
+    return answer;
+  }
+  Erase(request.path);
   return {.status = 204};
 }
 
@@ -129,7 +150,7 @@ s3::HttpAnswer Bucket::ServeUpload(const s3::Request& request, const std::string
             .crc32c = crc32c_mode == Crc32cMode::kIgnores ? "" : crc32c.value_or("")};
   }
   if (request.method == "DELETE") {
-    if (upload.is_object) objects.erase(upload.path);
+    if (upload.is_object) Erase(upload.path);
     uploads.erase(found);
     return {.status = 204};
   }
@@ -153,7 +174,7 @@ s3::HttpAnswer Bucket::ServeUpload(const s3::Request& request, const std::string
     expected += "</Part>";
   }
   if (request.body != expected + "</CompleteMultipartUpload>") return Error(400, "InvalidPart");
-  objects[upload.path] = std::move(content);
+  Put(upload.path, std::move(content));
   upload.is_object = true;
   if (completes_halfway) return Error(400, "InvalidRequest");
   uploads.erase(found);
@@ -174,7 +195,7 @@ s3::HttpAnswer Bucket::ListUploads(const s3::Request& request, WallMillis now) c
   }
   return {.status = 200,
           .body = body + "</ListMultipartUploadsResult>",
-          .date = FormatWall("%a, %d %b %Y %H:%M:%S GMT", now)};
+          .date = FormatWall(kDateHeaderFormat, now)};
 }
 
 s3::HttpAnswer Bucket::DeleteObjects(const s3::Request& request) {
@@ -186,7 +207,7 @@ s3::HttpAnswer Bucket::DeleteObjects(const s3::Request& request) {
     const std::string key = asked.substr(at, asked.find('<', at) - at);
     const auto refused = refused_in_batch.extract(request.path + key);
     if (refused.empty()) {
-      objects.erase(request.path + key);
+      Erase(request.path + key);
       body += Concat("<Deleted><Key>", key, "</Key></Deleted>");
     } else if (!refused.mapped().empty()) {
       body += Concat("<Error><Key>", key, "</Key><Code>", refused.mapped(), "</Code></Error>");
@@ -207,7 +228,8 @@ s3::HttpAnswer Bucket::ListObjects(const s3::Request& request) const {
         std::string_view(path).substr(std::min(request.path.size(), path.size()));
     if (!name.starts_with(prefix) || name <= after) continue;
     if (++names > kNamesInPage) break;
-    body += Concat("<Contents><Key>", name, "</Key><Size>", content.size(), "</Size></Contents>");
+    body += Concat("<Contents><Key>", name, "</Key><Size>", content.size(), "</Size><LastModified>",
+                   FormatModified(absl::RFC3339_full, path), "</LastModified></Contents>");
     last = name;
   }
   body += names > kNamesInPage ? Concat("<IsTruncated>true</IsTruncated><NextContinuationToken>",

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -52,8 +53,15 @@ class Bucket {
   // Has the conditional create of Alibaba Cloud's OSS, as documented, instead of Amazon's.
   bool is_oss = false;
   Crc32cMode crc32c_mode;
+  // Hears of each object that a request writes, or with null deletes.
+  std::function<void(const std::string& path, const std::string* content)> on_change =
+      [](const std::string&, const std::string*) {};
 
  private:
+  void Put(const std::string& path, std::string content);
+  void Erase(const std::string& path);
+  // Returns "" for an object that no request has written.
+  std::string FormatModified(const char* format, const std::string& path) const;
   s3::HttpAnswer Read(const s3::Request& request) const;
   s3::HttpAnswer ServeUpload(const s3::Request& request, const std::string& id);
   s3::HttpAnswer ListObjects(const s3::Request& request) const;
@@ -62,6 +70,8 @@ class Bucket {
 
   const size_t min_part_bytes_;
   uint64_t last_upload_ = 0;
+  WallMillis now_;  // of the request that is being served
+  std::map<std::string, WallMillis> modified_;
 };
 
 }  // namespace jfs::sim

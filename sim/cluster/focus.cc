@@ -143,13 +143,6 @@ void FitToPipeline(Random& random, RunConfig& config) {
   config.blocks.outage_slot = kSecond / 4;
 }
 
-// The users' record does not know yet which bytes a faulty staging disk may cost.
-void FitToOperator(RunConfig& config) {
-  for (const FaultKind fault :
-       {FaultKind::kDataDiskError, FaultKind::kDataDiskRot, FaultKind::kStoreUnfit})
-    config.faults.Remove(fault);
-}
-
 constexpr std::array kFocuses = {
     std::pair("snapshots", &FocusOnSnapshots), std::pair("leases", &FocusOnLeases),
     std::pair("contents", &FocusOnContents), std::pair("backfills", &FocusOnBackfills),
@@ -161,7 +154,7 @@ void FitToTier(Tier tier, uint64_t draw, RunConfig* config) {
   Random random(draw);
   if (tier == Tier::kMirror || tier == Tier::kSlots) FitToMirror(random, *config);
   if (tier == Tier::kJournal) FitToJournal(random, *config);
-  if (tier == Tier::kOperator) FitToOperator(*config);
+  if (tier == Tier::kOperator) config->faults.Remove(FaultKind::kStoreUnfit);
   if (tier == Tier::kPipeline) FitToPipeline(random, *config);
 }
 

@@ -10,7 +10,7 @@
 #include "core/base/hash.h"
 #include "core/mirror/bucket/layout.h"
 #include "core/mirror/bucket/slot.h"
-#include "sim/mirror_store/mirror_directory.h"
+#include "sim/mirror_store/real_mirror_store.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -48,8 +48,14 @@ void MirrorBucket::UseDirectory() {
   const auto record = [this](const std::string& name, const std::string* body) {
     Record(name, body, sent_late_.contains(name));
   };
-  directory_ = std::make_unique<MirrorDirectory>(
-      world_, FileSystemOptions{.share = true, .on_change = record});
+  real_ = RealMirrorStore::InDirectory(world_, record);
+}
+
+void MirrorBucket::UseS3() {
+  const auto record = [this](const std::string& name, const std::string* body) {
+    Record(name, body, sent_late_.contains(name) || world_->faults().Has(FaultKind::kStoreLate));
+  };
+  real_ = RealMirrorStore::InBucket(world_, record);
 }
 
 ObjectOutcome MirrorBucket::Look(const ObjectRequest& request) const {
@@ -124,9 +130,9 @@ void MirrorBucket::Create(const ObjectRequest& request, bool late, Done done) {
 void MirrorBucket::Execute(const ObjectRequest& request, bool late, Done done) {
   if (world_->tracing())
     world_->Trace("bucket", DescribeRequest(request) + (late ? "lands late" : ""));
-  if (directory_ != nullptr) {
+  if (real_ != nullptr) {
     if (late) sent_late_.insert(request.name);
-    return directory_->Execute(request, std::move(done));
+    return real_->Execute(request, std::move(done));
   }
   if (request.reads()) return std::move(done)(Look(request));
   if (request.kind == ObjectRequest::Kind::kCreate) return Create(request, late, std::move(done));

@@ -20,7 +20,7 @@
 
 namespace jfs::sim {
 
-class MirrorDirectory;
+class RealMirrorStore;
 
 // The bucket that holds a mirror, as storage::MirrorClient shows it. Its requests suffer the faults
 // of Tablestore's, at the same rates.
@@ -43,9 +43,10 @@ class MirrorBucket {
   MirrorBucket(World* world, Probes* probes, const TablestoreOptions& options);
   ~MirrorBucket();
 
-  // Lets a MirrorDirectory execute all requests. Then objects() is only a record, and the condition
+  // Let a RealMirrorStore execute all requests. Then objects() is only a record, and the condition
   // and the clock cannot be changed. REQUIRES: there are no objects.
   void UseDirectory();
+  void UseS3();
 
   // These are as in Tablestore.
   void Call(DecisionKey process, uint64_t number, mirror::ObjectRequest request,
@@ -77,8 +78,8 @@ class MirrorBucket {
   std::vector<Tablestore::FenceWatcher> watchers_;
   Condition condition_ = Condition::kHonored;
   Duration clock_ahead_ = 0;
-  std::set<std::string> sent_late_;  // to the directory
-  std::unique_ptr<MirrorDirectory> directory_;
+  std::set<std::string> sent_late_;  // to the real store
+  std::unique_ptr<RealMirrorStore> real_;
 };
 
 }  // namespace jfs::sim

@@ -12,13 +12,6 @@
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
-namespace {
-
-// No data server is away for so long, so no forced recovery may drop its synced bytes.
-constexpr Duration kGoneTimeout =
-    FaultPeriods::kLongestPeriod + FaultPeriods::kLongestFault + 5 * kSecond;
-
-}  // namespace
 
 Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
                        uint64_t masters, PlantedBugs bugs)
@@ -27,13 +20,16 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
       faults_(faults),
       number_(number),
       bugs_(bugs),
-      network_(world, probes, {.generation = number}, this) {
+      network_(world, probes, {.generation = number}, this),
+      ports_(world, probes, &network_),
+      selector_({.addresses = AddressesAt("masters")}, number) {
   options_.generation = options_.disk.generation = number;
   node::Config& config = options_.config;
   config.bugs = bugs;
   config.raft.heartbeat_interval = 250 * kMillisecond;
   config.log.block_bytes = options_.disk.block_bytes;
   config.flush_after_log_bytes = config.log.segment_bytes = 64 << 10;
+  config.limits.retry_cache_millis = ClientPorts::kRetryCacheTime / kMillisecond;
   // Writers keep their files open without renewing their leases.
   config.file_leases.soft = config.file_leases.hard = 24 * 3600 * kSecond;
   for (uint64_t id = 1; id <= masters; ++id) config.raft.initial_members.emplace_back(id);
@@ -54,6 +50,7 @@ void Deployment::AddMachine() {
 
 void Deployment::Grow() {
   raft::ChangeRequest request{.initial_addresses = {Cluster::AddressOf(NodeId(1))}};
+  process(NodeId(1)).ConfigureToJoin();
   while (masters_.size() < 3) AddMachine();
   for (const NodeId node : {NodeId(2), NodeId(3)}) {
     request.add.push_back(Cluster::AddressOf(node));
@@ -79,7 +76,10 @@ void Deployment::Start() {
 void Deployment::StartIfDown(NodeId node) {
   if (process(node).running()) return;
   managers_[node] = std::make_shared<blocks::BlockManager>(blocks::BlockManager::Options{
-      .recovery = {3 * kSecond, 8 * kSecond, kGoneTimeout}, .gc_delay = kSecond, .bugs = bugs_});
+      .recovery = {3 * kSecond, 8 * kSecond, FaultPeriods::kGoneTimeout},
+      .gc_delay = kSecond,
+      .bugs = bugs_});
+  ports_.OnStart(&process(node));
   process(node).Start();
 }
 
@@ -88,14 +88,15 @@ void Deployment::CutPower() {
   serving_term_ = {};
   for (const auto& master : masters_) {
     master->Kill();
+    ports_.OnEnd(master->id());
     network_.CloseAll(master->id());
   }
   network_.LoseAll();
-  for (auto& [call, answer] : std::exchange(calls_, {})) std::move(answer)(nullptr);
 }
 
 void Deployment::Crash(NodeId node, Duration down) {
   process(node).Kill();
+  ports_.OnEnd(node);
   network_.CloseAll(node);
   world_->After(down, [this, node, cuts = power_cuts_] {
     if (cuts == power_cuts_) StartIfDown(node);
@@ -121,40 +122,44 @@ ns::CallId Deployment::NextCallId() {
 }
 
 absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
-  const ns::CallId id = NextCallId();
+  const ClientCall call{plan, NextCallId(), 8 * kSecond, /*declares_retries=*/true};
+  net::MasterSelector selector = selector_;
   absl::StatusOr<Answer> answer;
   faults_->Retry([&] {
-    answer = Submit(plan, id);
+    answer = CallMasters(world_, &selector, call, [&](const net::HostPort& address, bool retry) {
+      return Dial(address, call, retry);
+    });
     return !absl::IsUnavailable(answer.status());
   });
+  selector_ = std::move(selector);
   return answer;
 }
 
-absl::StatusOr<MasterGroup::Answer> Deployment::AskBriefly(Planner plan) {
-  return Submit(plan, NextCallId());
+absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const ClientCall& call,
+                                             bool declared_retry) {
+  const NodeId node(address.port);
+  if (node.value > masters_.size() || !process(node).running()) return CallAttempt();
+  const Process& master = process(node);
+  // Only the leader's block manager can plan a call, also one that is forwarded.
+  const Process* const planner = master.status().serving ? &master : leader();
+  if (planner == nullptr) return CallAttempt();
+  CallAttempt attempt{&master, managers_.at(planner->id())};
+  JFS_ASSIGN_OR_RETURN(Plan plan, call.plan(*attempt.manager));
+  ports_.Accept(node, {std::move(plan), call.id, declared_retry, world_->now()},
+                ReplySlot::Filling(attempt.slot));
+  return attempt;
 }
 
-absl::StatusOr<MasterGroup::Answer> Deployment::Submit(Planner plan, const ns::CallId& id) {
-  for (int attempt = 0; attempt < 20; ++attempt) {
-    Sleep(attempt == 0 ? kMillisecond : 200 * kMillisecond);
-    Process* const master = leader();
-    if (master == nullptr) continue;
-    const std::shared_ptr<blocks::BlockManager> manager = managers_.at(master->id());
-    JFS_ASSIGN_OR_RETURN(const Plan call, plan(*manager));
-    const node::CallHandle handle(++last_call_);
-    const auto slot = std::make_shared<ReplySlot>();
-    calls_[handle] = ReplySlot::Filling(slot);
-    if (const auto* const operation = std::get_if<ns::Operation>(&call)) {
-      master->Take(node::ClientCommand{handle, {1, Superuser(), id, *operation}});
-    } else {
-      master->Take(node::ClientRead{handle, {1, Superuser(), std::get<ns::Query>(call)}});
-    }
-    slot->Await(world_->now() + 2 * kSecond);
-    if (slot->reply.has_value() && slot->reply->outcome == node::ClientReply::Outcome::kReply) {
-      return Answer{std::move(slot->reply->reply), manager};
-    }
-  }
-  return absl::UnavailableError("no master has answered");
+bool Deployment::CanSpareMaster() const {
+  const Process* const first = leader();
+  return first != nullptr && std::ranges::count_if(masters_, [first](const auto& master) {
+                               if (!master->running() || master->paused()) return false;
+                               const raft::Status& raft = master->status().raft;
+                               return raft.membership.voters().size() == 3 &&
+                                      !raft.membership.configuration.changing() &&
+                                      !raft.recovering && !raft.state_lost &&
+                                      raft.durable >= first->status().raft.commit;
+                             }) == 3;
 }
 
 void Deployment::Heartbeat(const blocks::DataServerInfo& server) {
@@ -187,7 +192,8 @@ node::PeerHello Deployment::Hello(NodeId from, NodeId to, node::Lane lane) const
 }
 
 void Deployment::Deliver(NodeId to, node::PeerPayload payload) {
-  process(to).Take(std::move(payload));
+  if (!ports_.OnPeerMessage(payload.from, to, payload.payload.view()))
+    process(to).Take(std::move(payload));
 }
 
 void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
@@ -197,6 +203,7 @@ void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
 void Deployment::Stepped(NodeId node, const Master& master, const node::Output& /*output*/) {
   if (master.status().serving) serving_term_ = std::max(serving_term_, master.status().raft.term);
   managers_.at(node)->Follow(master.current()->state(), world_->now());
+  ports_.OnStep(node);
   CheckCost(process(node));
 }
 
@@ -226,8 +233,8 @@ void Deployment::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
                  });
 }
 
-void Deployment::Answered(NodeId /*node*/, uint64_t /*run*/, node::ClientReply reply) {
-  if (auto call = calls_.extract(reply.call)) std::move(call.mapped())(&reply);
+void Deployment::Answered(NodeId node, uint64_t /*run*/, node::ClientReply reply) {
+  ports_.OnReply(node, reply);
 }
 
 void Deployment::Died(NodeId node, Death death) {

@@ -12,6 +12,8 @@
 #include "sim/cluster/process.h"
 #include "sim/mirror_store/mirror_service.h"
 #include "sim/network/network.h"
+#include "sim/operator_tier/call_masters.h"
+#include "sim/operator_tier/client_ports.h"
 #include "sim/operator_tier/fault_periods.h"
 #include "sim/world/threads.h"
 
@@ -50,9 +52,16 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   Network& network() { return network_; }
   const std::vector<std::unique_ptr<Process>>& masters() const { return masters_; }
 
+  // Returns whether three voters run and have the whole log.
+  bool CanSpareMaster() const;
+
+  ns::CallId NextCallId();
+  // Sends a call to the master at one of AddressesAt. Returns the error of its plan.
+  absl::StatusOr<CallAttempt> Dial(const net::HostPort& address, const ClientCall& call,
+                                   bool declared_retry);
+
   // Like Hadoop's client, it repeats a call with the same id until the faults are over.
   absl::StatusOr<Answer> Ask(Planner plan) override;
-  absl::StatusOr<Answer> AskBriefly(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
   void Leave(const std::string& server) override;
   void Watch(Watcher /*watcher*/) override {}
@@ -69,9 +78,6 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   Process& process(NodeId node) const { return *masters_[node.value - 1]; }
   // Throws a Violation if its last step has read too many rows.
   void CheckCost(const Process& master);
-  ns::CallId NextCallId();
-  // Tries for some seconds.
-  absl::StatusOr<Answer> Submit(Planner plan, const ns::CallId& id);
 
   bool Listening(NodeId node) const override { return process(node).running(); }
   node::PeerHello Hello(NodeId from, NodeId to, node::Lane lane) const override;
@@ -90,6 +96,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   const uint64_t number_;
   const PlantedBugs bugs_;
   Network network_;
+  ClientPorts ports_;
+  net::MasterSelector selector_;  // as the last call of Ask has left it
   uint64_t power_cuts_ = 0;
   raft::Term serving_term_;  // the highest in which a master has served since the last power cut
   ProcessOptions options_;
@@ -98,7 +106,6 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   std::map<NodeId, uint64_t> commands_applied_;  // before this step
   MirrorService* service_ = nullptr;
   bool mirror_link_ = true;
-  std::map<node::CallHandle, Cluster::Answer> calls_;
   int32_t last_call_ = 0;
 };
 

@@ -20,15 +20,25 @@ constexpr FaultSet PeriodicFaults() {
   return faults;
 }
 
+constexpr Duration DisturbanceOf(FaultKind kind) {
+  if (kind == FaultKind::kDataServerAbsent)
+    return FaultPeriods::kGoneTimeout + FaultPeriods::kLongestFault;
+  return (kind == FaultKind::kDrain ? 2 : 1) * FaultPeriods::kLongestFault;
+}
+
 }  // namespace
 
 FaultPeriods::FaultPeriods(World* world, Probes* probes) : world_(world) {
   SetActive(false);
   world->WatchFaults([this, probes](FaultKind kind) {
     if (!PeriodicFaults().Has(kind)) return;
-    excused_until_ = world_->now() + kLongestFault + kHealingTime;
+    Excuse(kind);
     probes->HitOverlap({procedure_, std::string(FaultName(kind))});
   });
+}
+
+void FaultPeriods::Excuse(FaultKind kind) {
+  excused_until_ = std::max(excused_until_, world_->now() + DisturbanceOf(kind) + kHealingTime);
 }
 
 void FaultPeriods::SetActive(bool active) {

@@ -18,8 +18,10 @@ namespace jfs::sim {
 class FaultPeriods {
  public:
   static constexpr Duration kLongestPeriod = 20 * kSecond;
-  // No process stays down, paused or cut off for longer after a fault.
+  // Only drains and absent machines take longer.
   static constexpr Duration kLongestFault = 20 * kSecond;
+  // How long a block recovery waits for a data server. Only the fault data-absent outlasts that.
+  static constexpr Duration kGoneTimeout = kLongestPeriod + kLongestFault + 5 * kSecond;
 
   FaultPeriods(World* world, Probes* probes);
 
@@ -29,6 +31,8 @@ class FaultPeriods {
   // Faults are counted for this procedure from now on.
   void SetProcedure(std::string name) { procedure_ = std::move(name); }
 
+  // A procedure causes this fault by itself.
+  void Excuse(FaultKind kind);
   // Returns whether a fault can have disturbed something that began at this time.
   bool Excuses(Micros began) const { return began < excused_until_; }
   // Repeats `attempt` until it succeeds. Returns false once it has failed without an excuse.

@@ -17,6 +17,18 @@ namespace {
 constexpr Duration kFileTimeout = 20 * kSecond;
 constexpr uint64_t kFileBlockBytes = 1 << 20;
 
+absl::StatusOr<std::string> ReadLastBlock(DataServer* server, const blocks::LocatedFile& file,
+                                          uint64_t bytes) {
+  blocks::LocatedBlock last = *file.last;
+  if (!file.last_complete) {
+    JFS_ASSIGN_OR_RETURN(last.block.bytes, AskVisibleLength(server, last.block));
+  }
+  last.block.bytes = std::min(last.block.bytes, bytes);
+  if (last.block.bytes == 0) return "";
+  return server->Serve(
+      [last](const blocks::Context& context) { return ReadLocated(context, last); }, kFileTimeout);
+}
+
 }  // namespace
 
 void FileClient::Trace(const std::string& call) const {
@@ -69,6 +81,8 @@ absl::Status FileClient::Connect(const MasterGroup::Answer& opened, uint64_t new
   operation.token.generation_stamp = std::max(block.generation_stamp, new_stamp);
   const std::vector<std::string> servers = ns::ServersIn(opened.reply.server);
   if (servers.empty()) return absl::UnavailableError("no data server is ready");
+  out->staging.since = site_->world->now();
+  for (const std::string& id : servers) out->staging.servers.push_back(site_->servers.at(id));
   out->pipe = site_->servers.at(servers.front())
                   ->Connect(operation, {servers.begin() + 1, servers.end()}, /*transfer=*/false,
                             kFileTimeout, nullptr);
@@ -165,18 +179,14 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t b
       blocks::LocateFile(*answer->manager, 1, locations, answer->reply.server, {});
   if (!file.last.has_value() || (file.last->servers.empty() && file.last->block.bytes == 0))
     return "";
-  if (file.last->servers.empty()) return absl::UnavailableError("its block has no location");
-  DataServer* const server = site_->servers.at(file.last->servers.front()->id);
-  if (!file.last_complete) {
-    JFS_ASSIGN_OR_RETURN(file.last->block.bytes, AskVisibleLength(server, file.last->block));
+  absl::StatusOr<std::string> read = absl::UnavailableError("its block has no location");
+  std::vector<DataServer*> servers;
+  for (const auto& info : file.last->servers) servers.push_back(site_->servers.at(info->id));
+  for (DataServer* const server : servers) {
+    read = ReadLastBlock(server, file, bytes);
+    if (read.ok()) return read;
   }
-  file.last->block.bytes = std::min(file.last->block.bytes, bytes);
-  if (file.last->block.bytes == 0) return "";
-  auto read = server->Serve(
-      [last = *file.last](const blocks::Context& context) { return ReadLocated(context, last); },
-      kFileTimeout);
-  if (!read.ok()) return absl::DataLossError(read.status().message());
-  return read;
+  return absl::DataLossError(read.status().message());
 }
 
 absl::Status FileClient::CreateSnapshot(const std::string& name) {

@@ -1,9 +1,11 @@
 #ifndef SIM_OPERATOR_TIER_FILE_CLIENT_H_
 #define SIM_OPERATOR_TIER_FILE_CLIENT_H_
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -13,6 +15,19 @@
 namespace jfs::sim {
 
 inline constexpr char kFilesRoot[] = "/d";
+
+// The data servers that have got a file's unstored bytes.
+struct Staging {
+  std::vector<const DataServer*> servers = {};
+  Micros since = {};
+
+  // Nothing else excuses the loss of a synced byte.
+  bool MayBeLost() const {
+    return !servers.empty() && std::ranges::all_of(servers, [this](const DataServer* one) {
+      return one->DamagedSince(since);
+    });
+  }
+};
 
 // An HDFS client for files of one block, which it can keep open for any time. It gives up at the
 // first error. For one simulated thread.
@@ -40,6 +55,8 @@ class FileClient {
   bool Writes(const std::string& path) const { return streams_.contains(path); }
   // Returns when the file's pipeline was last seen to work. REQUIRES: Writes(path).
   Micros LastAcknowledged(const std::string& path) const { return streams_.at(path).acknowledged; }
+  // REQUIRES: Writes(path).
+  const Staging& StagingOf(const std::string& path) const { return streams_.at(path).staging; }
 
  private:
   struct Output {
@@ -48,6 +65,7 @@ class FileClient {
     std::unique_ptr<Pipe> pipe;
     int64_t sequence = 0;
     Micros acknowledged = {};
+    Staging staging = {};
   };
 
   void Trace(const std::string& call) const;

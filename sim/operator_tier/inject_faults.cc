@@ -1,6 +1,7 @@
 #include "sim/operator_tier/inject_faults.h"
 
 #include "core/base/concat.h"
+#include "sim/blocks/strike_data_server.h"
 #include "sim/operator_tier/fault_periods.h"
 #include "sim/world/dice.h"
 
@@ -13,6 +14,25 @@ constexpr Ratio kRatePerSecond = {1, 25};
 Duration DrawLength(Dice* dice) {
   const Duration longest = FaultPeriods::kLongestFault >> dice->Between(0, 4);
   return dice->Between(10 * kMillisecond, longest);
+}
+
+// The two others must carry on alone, so these faults excuse no more than a short one.
+void StrikeForLong(World* world, Deployment* masters) {
+  if (!masters->CanSpareMaster()) return;
+  const uint64_t target = 1000 * (masters->number() + 1);
+  Dice dice(world, DecisionKey::Of(6103, target, world->now().value));
+  Process* const master =
+      dice.Percent(50) ? masters->leader() : masters->masters()[dice.Between(0, 2)].get();
+  const Duration length = dice.Between(60 * kSecond, 120 * kSecond);
+  if (dice.Fault(FaultKind::kMasterAbsent, {1, 5}, target)) {
+    world->Trace("!" + master->name(), Concat("is absent for ", length / kSecond, " s"));
+    dice.Percent(70) ? master->PauseUntil(world->now() + length)
+                     : masters->Crash(master->id(), length);
+  } else if (dice.Fault(FaultKind::kDiskLost, {1, 10}, target)) {
+    world->Trace("!" + master->name(), "loses its disks");
+    masters->Crash(master->id(), DrawLength(&dice));
+    master->LoseDisks(DisksLost::kBoth);
+  }
 }
 
 void StrikeMaster(World* world, Deployment* masters, Process* master) {
@@ -50,24 +70,27 @@ void StrikeMaster(World* world, Deployment* masters, Process* master) {
 }  // namespace
 
 void InjectFaults(World* world, Deployment* masters) {
+  StrikeForLong(world, masters);
   for (const auto& master : masters->masters()) {
     if (master->running()) StrikeMaster(world, masters, master.get());
   }
 }
 
 void InjectFaults(World* world, Rack* rack) {
-  using Loss = DataServer::Loss;
   uint64_t target = 1000 * (rack->number() + 1);
   for (const auto& server : rack->servers()) {
     Dice dice(world, DecisionKey::Of(6101, ++target, world->now().value));
-    if (!server->RunsSince(world->now())) continue;
-    const Duration length = DrawLength(&dice);
-    if (dice.Fault(FaultKind::kDataServerCrash, kRatePerSecond, target)) {
-      server->Crash(dice.Percent(60) ? Loss::kUnsynced : Loss::kNothing, length);
-    } else if (dice.Fault(FaultKind::kDataServerSilent, kRatePerSecond, target)) {
-      server->Pause(length);
-    }
+    for (int round = 0; round < 2 && server->RunsSince(world->now()); ++round)
+      StrikeDataServer(server.get(), target, {&rack->admin(), FaultPeriods::kGoneTimeout, 25},
+                       &dice);
   }
+}
+
+void InjectFaults(World* world, BlockStore* store) {
+  Dice dice(world, DecisionKey::Of(6102, world->now().value));
+  if (!dice.Fault(FaultKind::kStoreFull, kRatePerSecond)) return;
+  world->Trace("!store", "is full");
+  store->FillUntil(world->now() + DrawLength(&dice));
 }
 
 }  // namespace jfs::sim

@@ -11,6 +11,7 @@ namespace jfs::sim {
 // single requests and messages come from the simulated stores and networks themselves.
 void InjectFaults(World* world, Deployment* masters);
 void InjectFaults(World* world, Rack* rack);
+void InjectFaults(World* world, BlockStore* store);
 
 }  // namespace jfs::sim
 

@@ -4,16 +4,13 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/base/concat.h"
-#include "core/base/crc32c.h"
-#include "core/blocks/object_format.h"
 #include "sim/operator_tier/actors/actor.h"
+#include "sim/operator_tier/promises.h"
 #include "sim/operator_tier/runbook.h"
 #include "sim/operator_tier/users.h"
 #include "sim/oracle/violation.h"
@@ -39,16 +36,6 @@ constexpr struct {
                  {"inotify", &MakeWatchActor},
                  {"quotas", &MakeQuotaActor},
                  {"cycles", &MakeCycleActor}};
-
-// A state to which the operator was promised a way back: a backup, or a retained moment.
-struct WayBack {
-  FileRecords files;
-  Micros until;
-  std::optional<kv::MemoryStore::Map> backup = {};
-  Runbook::Mirror* mirror = nullptr;
-  ns::Position position = {};
-  WallMillis time = {};
-};
 
 class Operator {
  public:
@@ -85,17 +72,15 @@ class Operator {
   void RunActor(uint64_t feature, uint64_t number);
   void Begin(const char* procedure);
   void WorkAndNoteMoment();
-  // Returns how many of a block's first bytes the store has, in any extents.
-  size_t CountStored(const std::string& bytes) const;
-  // Also looks for the rest in replicas.
-  bool IsStoredOrStaged(const std::string& bytes) const;
-  void CheckPromises() const;
   void CheckSpaceReturns();
 
   // Parts of procedures.
   // Creates a file beside the users' record, whose synced contents are its path.
   void OpenFile(FileClient* writer, const std::string& path) const;
   void LoseMasters();
+  void LoseDataServers();
+  // Production's data servers reach `other` as well for a while, and must stay with production.
+  void WorkBeside(Deployment* other);
   void Promote(Deployment* masters);
   void PromotePrepared(Deployment* masters);
   void ClaimAndBackfill();
@@ -148,7 +133,7 @@ class Operator {
   Deployment* production_ = nullptr;
   Rack* rack_ = nullptr;
   std::vector<Deployment*> replaced_;  // their disks are intact
-  std::vector<WayBack> ways_back_;
+  Promises promises_{world_, &book_.store()};
   Micros marker_posted_ = {};
   bool clock_stepped_ = false;
   std::string history_, last_procedure_;
@@ -193,6 +178,7 @@ void Operator::Run() {
   mirror_ = book_.AddMirror();
   production_ = book_.Install(mirror_);
   rack_ = book_.AddRack(production_);
+  promises_.set_rack(rack_);
   users_.ConnectTo(rack_->site());
   users_.Put(kHeirloom);
   Director& director = world_->director();
@@ -267,22 +253,22 @@ void Operator::Begin(const char* procedure) {
 // ---- The record, and the oracles ----
 
 void Operator::WorkAndNoteMoment() {
-  CheckPromises();
+  promises_.Check();
   users_.Work();
   const Micros worked = world_->now();
   book_.AwaitSynced(production_);
   if (kind_ != Kind::kBucket) return;
-  ways_back_.push_back({.files = users_.files(),
-                        .until = worked + Runbook::kRetention,
-                        .mirror = mirror_,
-                        .position = production_->state().position(),
-                        .time = Deployment::TrueTime(*world_) + 500});
+  promises_.all().push_back({.files = users_.files(),
+                             .until = worked + Runbook::kRetention,
+                             .mirror = mirror_,
+                             .position = production_->state().position(),
+                             .time = Deployment::TrueTime(*world_) + 500});
   Sleep(kSecond);
 }
 
 std::vector<WayBack> Operator::ListWaysBack(bool backups) const {
   std::vector<WayBack> usable;
-  std::ranges::copy_if(ways_back_, std::back_inserter(usable), [&](const WayBack& one) {
+  std::ranges::copy_if(promises_.all(), std::back_inserter(usable), [&](const WayBack& one) {
     return world_->now() + kProcedureTime < one.until &&
            (backups ? one.backup.has_value() : one.mirror == mirror_);
   });
@@ -294,59 +280,14 @@ WayBack Operator::ChooseWayBack(bool backup) {
   return usable[dice_.Between(0, usable.size() - 1)];
 }
 
-size_t Operator::CountStored(const std::string& bytes) const {
-  std::set<std::pair<size_t, size_t>> ranges;
-  for (const auto& [name, object] : book_.store().objects()) {
-    const std::optional<blocks::Footer> footer = blocks::DecodeFooter(
-        object.substr(object.size() - std::min(object.size(), blocks::kFooterBytes)));
-    if (!footer.has_value() || footer->prefix.bytes > bytes.size()) continue;
-    const std::string_view all = bytes, own = std::string_view(object).substr(0, footer->bytes);
-    const size_t start = footer->prefix.bytes;
-    if (Crc32c(all.substr(0, start)) != footer->prefix.crc32c) continue;
-    ranges.emplace(start, std::ranges::mismatch(all.substr(start), own).in1 - all.begin());
-  }
-  size_t stored = 0;
-  for (const auto& [start, end] : ranges) {
-    if (start <= stored) stored = std::max(stored, end);
-  }
-  return stored;
-}
-
-bool Operator::IsStoredOrStaged(const std::string& bytes) const {
-  const size_t stored = CountStored(bytes);
-  if (stored == bytes.size()) return true;
-  // After a power cut, the last chunks may be in a journal.
-  for (size_t at = stored - stored % blocks::kChunkBytes; at < bytes.size();
-       at += blocks::kChunkBytes) {
-    if (!rack_->Has(bytes.substr(at, blocks::kChunkBytes), /*anywhere=*/true)) return false;
-  }
-  return true;
-}
-
-// Most promises are never used, so this looks for their bytes directly.
-void Operator::CheckPromises() const {
-  for (const WayBack& way : ways_back_) {
-    if (world_->now() >= way.until) continue;
-    for (const auto& [path, file] : way.files) {
-      if (file.unstored && way.backup) continue;
-      const std::string bytes = file.synced.substr(0, way.backup ? file.closed_bytes : SIZE_MAX);
-      if (file.open() || file.unstored ? IsStoredOrStaged(bytes)
-                                       : CountStored(bytes) == bytes.size())
-        continue;
-      Violate("promise", Concat(way.backup ? "a backup" : "a retained moment", " has lost the ",
-                                file.open() ? "open" : "closed", " file ", path));
-    }
-  }
-}
-
 void Operator::CheckSpaceReturns() {
   const std::string heirloom = users_.files().at(kHeirloom).synced;
   users_.DeleteAll();
   const Micros limit = world_->now() + 2 * Runbook::kBackupHold;
-  while (CountStored(heirloom) == heirloom.size()) {
+  while (promises_.CountStored(heirloom) == heirloom.size()) {
     if (world_->now() > limit) Violate("garbage", "a deleted file occupies the store for good");
     Sleep(5 * kSecond);
-    CheckPromises();
+    promises_.Check();
   }
 }
 
@@ -370,6 +311,16 @@ void Operator::LoseMasters() {
   replaced_.push_back(production_);
 }
 
+void Operator::WorkBeside(Deployment* other) {
+  if (!Slips(" at addresses that the data servers know")) return;
+  users_.ConnectTo(rack_->site());
+  rack_->SetFormerSite(other);
+  if (slips_.Percent(70)) rack_->CutPower(kSecond);
+  faults_.SleepUndisturbed(kCleanupTime);
+  users_.Work();
+  rack_->SetFormerSite(nullptr);
+}
+
 void Operator::Promote(Deployment* masters) {
   production_ = masters;
   book_.Connect(rack_, masters);
@@ -379,9 +330,9 @@ void Operator::Promote(Deployment* masters) {
 void Operator::ClaimAndBackfill() {
   book_.ClaimStore(production_);
   Sleep(kCleanupTime);
-  CheckPromises();
+  promises_.Check();
   // The backfill replaces the mirror, and with it the retained moments.
-  std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
+  promises_.ForgetMoments();
   book_.Backfill(production_, mirror_);
   marker_posted_ = world_->now() + kClusterMarkerTime;
 }
@@ -419,6 +370,7 @@ void Operator::Drill(Deployment* masters, const FileRecords& files) {
   testers.Work();
   if (!borrows) users_.Work();
   testers.DeleteAll();
+  if (!borrows) WorkBeside(masters);
   (void)masters->Do(ns::DisableMirror{});
   Sleep(kCleanupTime);
   masters->CutPower();
@@ -434,15 +386,24 @@ void Operator::Restart() {
   book_.Connect(rack_, production_);
 }
 
+void Operator::LoseDataServers() {
+  faults_.Excuse(FaultKind::kDataServerAbsent);
+  rack_->LoseServers(&dice_);
+  users_.ResumeAll();
+  book_.AwaitSynced(production_);
+  if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) GoBack();
+}
+
 void Operator::ReplaceDataServers() {
   users_.ConnectTo(rack_->site());
+  if (Slips(" without a drain")) return LoseDataServers();
   rack_->ReplaceServers();
   book_.AwaitReady(production_);
 }
 
 void Operator::BackUp() {
   const Micros until = world_->now() + Runbook::kBackupHold;
-  ways_back_.push_back({users_.files(), until, book_.BackUp(production_)});
+  promises_.all().push_back({users_.files(), until, book_.BackUp(production_)});
 }
 
 void Operator::Restore() {
@@ -512,11 +473,11 @@ void Operator::RecoverWithLag() {
   if (dice_.Percent(50)) users_.Work();
   // After an append, only the store has the beginning of the block.
   for (uint64_t left = dice_.Between(1, 6); left > 0; --left) users_.Put("/d/unmirrored");
-  const std::string unmirrored = users_.files().at("/d/unmirrored").synced;
+  const FileRecord unmirrored = users_.files().at("/d/unmirrored");
   Sleep(dice_.Between(0, kCleanupTime));
   Recover();
   faults_.SleepUndisturbed(2 * kCleanupTime);
-  if (!rack_->Has(unmirrored))
+  if (!rack_->Has(unmirrored.synced) && !unmirrored.staging.MayBeLost())
     Violate("open-files", "a synced file that the mirror lacks is not in lost+found");
   users_.GoBackTo(mirrored, /*keeps_synced=*/true);
 }
@@ -576,6 +537,7 @@ void Operator::Clone() {
   Deployment* const clone = LoadMoment(moment, /*clone=*/true);
   Rack* const rack = book_.AddRack(clone);
   Inspect(*rack, moment.files);
+  WorkBeside(clone);
   rack->Halt();
   clone->CutPower();
 }
@@ -585,6 +547,7 @@ void Operator::DrillUnderWriter() {
   FileClient writer(&rack_->site(), "writer");
   const std::string path = Concat("/written-", world_->now().value);
   OpenFile(&writer, path);
+  const Staging staging = writer.StagingOf(path);
   Deployment* const drill = book_.Restore(book_.BackUp(production_), mirror_);
   users_.ConnectTo(rack_->site());
   book_.Connect(rack_, drill);
@@ -597,7 +560,7 @@ void Operator::DrillUnderWriter() {
   book_.Connect(rack_, production_);
   absl::StatusOr<std::string> read;
   faults_.Retry([&] { return writer.Close(path).ok() && (read = writer.Read(path)).ok(); });
-  if (read.value_or("") != path)
+  if (read.value_or("") != path && !staging.MayBeLost())
     Violate("open-files", "a drill has taken the synced bytes of " + path);
 }
 
@@ -620,7 +583,7 @@ void Operator::DrillRecovery() {
 // A standby site that still has the old configuration may then recover from the former mirror.
 void Operator::MoveMirror() {
   Runbook::Mirror* const former = std::exchange(mirror_, book_.AddMirror());
-  std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
+  promises_.ForgetMoments();
   Restart();
   book_.Backfill(production_, mirror_);
   faults_.SleepUndisturbed(kClusterMarkerTime);
@@ -643,6 +606,7 @@ void Operator::Revive() {
   Deployment* const old = replaced_[dice_.Between(0, replaced_.size() - 1)];
   old->SetMirrorLink(dice_.Percent(70));
   old->Start();
+  WorkBeside(old);
   Rack* const rack = book_.AddRack(old);
   (void)old->Do(ns::DisableMirror{});
   faults_.SleepUndisturbed(kCleanupTime);
@@ -751,6 +715,7 @@ void Operator::StartCopiedDisks() {
   (void)copy->Do(ns::DisableMirror{});
   (void)copy->Do(ns::HoldObjects{.id = ns::kAllHolds});
   (void)copy->Do(ns::Delete{kHeirloom});
+  WorkBeside(copy);
   Rack* const rack = book_.AddRack(copy);
   faults_.SleepUndisturbed(kCleanupTime);
   users_.Verify();
@@ -766,7 +731,7 @@ void Operator::BuyTime() {
   (void)production_->Do(ns::SetSafeMode{.on = true});
   const Micros until =
       world_->now() + (pause + std::min(pause, Runbook::kRetention) - kCleanupTime);
-  for (WayBack& way : ways_back_) {
+  for (WayBack& way : promises_.all()) {
     if (!way.backup.has_value() && world_->now() < way.until)
       way.until = std::max(way.until, until);
   }
@@ -777,12 +742,12 @@ void Operator::BuyTime() {
 
 // The cluster goes back to before a change of the retention, with the files of that time.
 void Operator::UndoLongerRetention() {
-  const WayBack before = ways_back_.back();
+  const WayBack before = promises_.all().back();
   Duration& retention = mirror_->config.upload_limits.bucket.retention;
   retention = 3 * Runbook::kRetention;
   Restart();
   WorkAndNoteMoment();
-  const WayBack after = ways_back_.back();
+  const WayBack after = promises_.all().back();
   retention = Runbook::kRetention;
   LoseMasters();
   RecoverTo(before);

@@ -1,13 +1,21 @@
 #include "sim/operator_tier/rack.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace jfs::sim {
+namespace {
 
-Rack::Rack(Site site, uint64_t number)
+constexpr char kOwnSite[] = "masters", kFormerSite[] = "former";
+
+}  // namespace
+
+Rack::Rack(Site site, Deployment* masters, uint64_t number)
     : number_(number), unused_(site.world, site.probes, site.store, {}), site_(std::move(site)) {
   site_.oracle = &unused_;
+  site_.network = this;
+  ConnectTo(masters);
   for (uint64_t i = 1; i <= 2; ++i) {
     servers_.push_back(std::make_unique<DataServer>(&site_, 10 * number + i));
     servers_.back()->Start();
@@ -26,7 +34,19 @@ void Rack::ReplaceServers() {
   }
 }
 
+void Rack::LoseServers(Dice* dice) {
+  for (const auto& server : servers_) {
+    if (dice->Percent(60)) {
+      server->Crash(DataServer::Loss::kDisk, kSecond);
+    } else {
+      server->Vanish(DataServer::Loss::kUnsynced,
+                     FaultPeriods::kGoneTimeout + FaultPeriods::kLongestFault);
+    }
+  }
+}
+
 void Rack::Halt() {
+  admin_.Kill();
   for (const auto& server : servers_) server->Halt();
 }
 
@@ -37,6 +57,39 @@ bool Rack::Has(const std::string& bytes, bool anywhere) const {
                       : file.second.starts_with(bytes);
     });
   });
+}
+
+Deployment* Rack::ClusterAt(const net::HostPort& address) const {
+  return address.host == kOwnSite ? masters_ : former_;
+}
+
+std::vector<net::HostPort> Rack::addresses() const {
+  std::vector<net::HostPort> all = AddressesAt(kFormerSite);
+  std::ranges::copy(AddressesAt(kOwnSite), std::back_inserter(all));
+  return all;
+}
+
+absl::StatusOr<MasterGroup::Answer> Rack::Ask(net::MasterSelector* selector,
+                                              MasterGroup::Planner plan, Duration timeout) {
+  const ClientCall call{plan, masters_->NextCallId(), timeout, /*declares_retries=*/false};
+  return CallMasters(site_.world, selector, call, [&](const net::HostPort& address, bool retry) {
+    Deployment* const cluster = ClusterAt(address);
+    return cluster != nullptr ? cluster->Dial(address, call, retry) : CallAttempt();
+  });
+}
+
+std::set<net::HostPort> Rack::Heartbeat(const blocks::DataServerInfo& server) {
+  std::set<net::HostPort> leaders;
+  for (const char* const site : {kFormerSite, kOwnSite}) {
+    Deployment* const cluster = ClusterAt({site});
+    if (cluster == nullptr) continue;
+    cluster->Heartbeat(server);
+    for (const auto& master : cluster->masters()) {
+      if (master->running() && !master->paused() && master->status().serving)
+        leaders.insert({site, static_cast<uint16_t>(master->id().value)});
+    }
+  }
+  return leaders;
 }
 
 }  // namespace jfs::sim

@@ -3,22 +3,28 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/blocks/data_server.h"
+#include "sim/operator_tier/deployment.h"
 
 namespace jfs::sim {
 
 // Two data servers. They work for whichever masters have the address in their configuration, so
 // they can outlive a cluster. It must outlive the events of its world.
-class Rack {
+class Rack final : private MasterNetwork {
  public:
-  // Starts the servers. `site` needs no oracle. `number` is unique in the run.
-  Rack(Site site, uint64_t number);
+  // Starts the servers. `site` needs no oracle or masters. `number` is unique in the run.
+  Rack(Site site, Deployment* masters, uint64_t number);
 
   // Other masters take the address.
-  void ConnectTo(MasterGroup* masters) { site_.masters = masters; }
+  void ConnectTo(Deployment* masters) { site_.masters = masters_ = masters; }
+  // The configuration also lists the addresses of a former site. These masters have them, if any.
+  void SetFormerSite(Deployment* masters) { former_ = masters; }
+  // Each server loses its disks, or stays away for longer than a block recovery waits.
+  void LoseServers(Dice* dice);
   void CutPower(Duration down);
   // Drains each server, and replaces its machine if that is called safe.
   void ReplaceServers();
@@ -27,14 +33,26 @@ class Rack {
   uint64_t number() const { return number_; }
   const std::vector<std::unique_ptr<DataServer>>& servers() const { return servers_; }
   const Site& site() const { return site_; }
+  // For commands that run beside the procedures.
+  Threads& admin() { return admin_; }
   // Returns whether a file on a staging disk begins with these bytes, or has them `anywhere`.
   bool Has(const std::string& bytes, bool anywhere = false) const;
 
  private:
+  Deployment* ClusterAt(const net::HostPort& address) const;
+
+  std::vector<net::HostPort> addresses() const override;
+  absl::StatusOr<MasterGroup::Answer> Ask(net::MasterSelector* selector, MasterGroup::Planner plan,
+                                          Duration timeout) override;
+  std::set<net::HostPort> Heartbeat(const blocks::DataServerInfo& server) override;
+
+  Deployment* masters_ = nullptr;
+  Deployment* former_ = nullptr;
   const uint64_t number_;
   ContentOracle unused_;  // it hears of no writer
   Site site_;
   std::vector<std::unique_ptr<DataServer>> servers_;
+  Threads admin_{site_.world};
 };
 
 }  // namespace jfs::sim

@@ -90,9 +90,18 @@ void Runbook::InjectFaultsEverySecond() {
   if (!faults_->active()) return;
   for (Deployment& masters : deployments_) InjectFaults(world_, &masters);
   for (Rack& rack : racks_) InjectFaults(world_, &rack);
+  InjectFaults(world_, &store_);
 }
 
 Runbook::Mirror* Runbook::AddMirror() {
+  Mirror* const mirror = AddPlainMirror();
+  MirrorBucket* const bucket = mirror->service.bucket();
+  if (bucket != nullptr && store_.bucket() != nullptr) bucket->UseS3();
+  if (bucket != nullptr && store_.files() != nullptr) bucket->UseDirectory();
+  return mirror;
+}
+
+Runbook::Mirror* Runbook::AddPlainMirror() {
   node::MirrorConfig config{.bucket = kind_ == MirrorKind::kBucket,
                             .upload = kind_ != MirrorKind::kNone,
                             .instance = Concat("mirror-", mirrors_.size())};
@@ -108,7 +117,7 @@ Runbook::Mirror* Runbook::AddMirror() {
 }
 
 Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
-  Mirror* const copy = AddMirror();
+  Mirror* const copy = AddPlainMirror();
   copy->service.bucket()->objects() = original->service.bucket()->objects();
   return copy;
 }
@@ -134,7 +143,7 @@ Rack* Runbook::AddRack(Deployment* masters) {
                                         .deletes_orphans = true,
                                         .most_orphans_percent = 100,
                                         .bugs = bugs_};
-  racks_.emplace_back(Site{world_, probes_, &store_, masters, nullptr, "test", options},
+  racks_.emplace_back(Site{world_, probes_, &store_, nullptr, nullptr, "test", options}, masters,
                       racks_.size());
   AwaitReady(masters);
   return &racks_.back();

@@ -58,6 +58,8 @@ class Runbook {
   void AwaitReady(Deployment* masters) const;
 
  private:
+  // Unlike AddMirror, it never has a real store.
+  Mirror* AddPlainMirror();
   Deployment* AddMasters();
   void InjectFaultsEverySecond();
 

@@ -9,6 +9,12 @@ namespace jfs::sim {
 namespace {
 
 constexpr const char* kSnapshotNames[] = {"a", "b", "c"};
+// So many that the contents identify the file.
+constexpr size_t kLeastBytes = 16;
+
+bool Agree(const std::string& a, const std::string& b) {
+  return a.starts_with(b) || b.starts_with(a);
+}
 
 std::string SnapshotPath(const std::string& name = "") {
   return Concat(kFilesRoot, "/.snapshot/", name);
@@ -48,8 +54,7 @@ void Users::Work() {
       ConcatToNew(Concat(kFilesRoot, "/f", dice_->Between(0, 4)), path);
     if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) {
       FileRecord& file = files_[path];
-      // So much that its contents still identify the file.
-      file.closed_bytes = dice_->Between(16, file.synced.size());
+      file.closed_bytes = dice_->Between(kLeastBytes, file.synced.size());
       file.synced.resize(file.closed_bytes);
       ExpectDone(client_->Truncate(path, file.closed_bytes), "truncate", path);
     }
@@ -57,16 +62,25 @@ void Users::Work() {
     if (dice_->Percent(25)) ChangeSnapshot();
     // The next snapshot continues what this one has stored of the file.
     if (client_->Writes(path) && files_[path].in_snapshot && dice_->Percent(40)) {
-      ExpectDone(Retry([&] { return client_->AwaitSnapshotsStored(); }), "store", "the snapshots");
+      AwaitSnapshotsStored();
       Sync(path);
       ChangeSnapshot();
     }
     if (dice_->Percent(60)) Close(path);
   }
   // Otherwise the next procedure may come before they are stored.
-  if (dice_->Percent(50)) return;
-  ExpectDone(Retry([&] { return client_->AwaitSnapshotsStored(); }), "store", "the snapshots");
+  if (dice_->Percent(50) || !AwaitSnapshotsStored()) return;
   for (auto& [path, file] : files_) file.unstored = false;
+}
+
+bool Users::AwaitSnapshotsStored() {
+  const auto lost = [](const auto& one) {
+    return one.second.unstored && one.second.staging.MayBeLost();
+  };
+  if (std::ranges::any_of(files_, lost)) return false;
+  const absl::Status stored = Retry([&] { return client_->AwaitSnapshotsStored(); });
+  if (std::ranges::none_of(files_, lost)) ExpectDone(stored, "store", "the snapshots");
+  return stored.ok();
 }
 
 bool Users::DeleteSnapshot(const std::string& name) {
@@ -92,22 +106,26 @@ void Users::ChangeSnapshot() {
     files_[copy] = {.synced = file.synced,
                     .closed_bytes = file.synced.size(),
                     .unstored = file.open(),
-                    .stored_bytes = file.closed_bytes};
+                    .stored_bytes = file.closed_bytes,
+                    .staging = file.staging};
     versions_[copy].push_back(file.synced);
     if (file.open() && dice_->Percent(30)) Delete(path);
-    if (file.open() && ReadAtLeast(copy, file.synced) != file.synced)
-      Violate("files", copy + " has grown");
+    if (!file.open()) continue;
+    const absl::StatusOr<std::string> read = Read(copy);
+    if (!file.staging.MayBeLost()) ExpectDone(read.status(), "read the open file", copy);
+    if (read.ok() && *read != file.synced) Violate("files", copy + " differs from its file");
   }
 }
 
 void Users::Sync(const std::string& path) {
   const auto attempt = [&] {
     const uint64_t salt = dice_->Between(0, UINT32_MAX);
-    const std::string bytes = BlockContent(salt, path, 0, dice_->Between(16, 1200));
+    const std::string bytes = BlockContent(salt, path, 0, dice_->Between(kLeastBytes, 1200));
     versions_[path].push_back(files_[path].synced + bytes);
     absl::Status synced = client_->Sync(path, bytes);
     if (synced.ok()) {
       files_[path].synced += bytes;
+      files_[path].staging = client_->StagingOf(path);
     } else {
       ResolveWrite(path, bytes);
     }
@@ -121,11 +139,12 @@ void Users::ResolveWrite(const std::string& path, const std::string& bytes) {
   // Nobody was promised any of it.
   if (file.synced.empty()) return Delete(path);
   ExpectDone(Retry([&] { return client_->Close(path); }), "recover", path);
-  const std::string read = ReadAtLeast(path, file.synced);
+  const std::string read = ReadAtLeast(path, file.Owed());
   if (!(file.synced + bytes).starts_with(read))
     Violate("open-files", path + " has other bytes than those of the failed write");
   file.synced = read;
   file.closed_bytes = read.size();
+  if (read.size() < kLeastBytes) Delete(path);
 }
 
 void Users::Close(const std::string& path) {
@@ -134,16 +153,18 @@ void Users::Close(const std::string& path) {
   const bool recovers = !client_->Writes(path);
   // Until its lease is recovered, the file may be unreadable, but must not show other bytes.
   const std::string early = recovers && keeps_synced_ ? client_->Read(path).value_or("") : "";
-  if (!early.starts_with(file.synced) && !file.synced.starts_with(early)) {
+  if (!Agree(early, file.synced)) {
     Violate("open-files", path + " shows other bytes before its lease is recovered");
   }
   ExpectDone(RetryWrite(path, [&] { return client_->Close(path); }), "close", path);
-  if (recovers) {
-    file.synced =
-        ReadAtLeast(path, keeps_synced_ ? file.synced : file.synced.substr(0, file.closed_bytes));
+  if (recovers || file.staging.MayBeLost()) {
+    const std::string read = ReadAtLeast(path, keeps_synced_ ? file.Owed() : file.Stored());
+    if (keeps_synced_ && !Agree(read, file.synced))
+      Violate("open-files", path + " has other bytes in place of lost ones");
+    file.synced = read;
   }
   file.closed_bytes = file.synced.size();
-  if (file.synced.empty()) Delete(path);
+  if (file.synced.size() < kLeastBytes) Delete(path);
 }
 
 void Users::ConcatToNew(const std::string& source, const std::string& target) {
@@ -162,6 +183,15 @@ void Users::Put(const std::string& path) {
 void Users::Delete(const std::string& path) {
   ExpectDone(client_->Delete(path), "delete", path);
   files_.erase(path);
+}
+
+void Users::ResumeAll() {
+  for (const auto& [path, file] : FileRecords(files_)) {
+    if (!file.open()) continue;
+    Close(path);
+    Sync(path);
+    if (dice_->Percent(70)) Close(path);
+  }
 }
 
 void Users::CloseAll() {

@@ -19,7 +19,13 @@ struct FileRecord {
   bool in_snapshot = false;  // it has been in one
   bool unstored = false;     // a path in a snapshot, whose bytes only data servers may have
   size_t stored_bytes = 0;   // of such a path: the store has at least these
+  Staging staging = {};      // of an open file or an unstored path
+
   bool open() const { return closed_bytes < synced.size(); }
+  // Returns the bytes that the store has for certain.
+  std::string Stored() const { return synced.substr(0, unstored ? stored_bytes : closed_bytes); }
+  // Returns the bytes whose loss no fault excuses.
+  std::string Owed() const { return staging.MayBeLost() ? Stored() : synced; }
 };
 using FileRecords = std::map<std::string, FileRecord>;  // by path, also in snapshots
 
@@ -44,6 +50,8 @@ class Users {
   // Writes a file in kFilesRoot that Work leaves alone.
   void Put(const std::string& path);
   void Delete(const std::string& path);
+  // Recovers the lease of each open file, and appends to it.
+  void ResumeAll();
   void CloseAll();
   void DeleteAll();
 
@@ -54,6 +62,8 @@ class Users {
 
  private:
   void ChangeSnapshot();
+  // Returns false if faults have destroyed bytes that a snapshot needs.
+  bool AwaitSnapshotsStored();
   // Returns false if there is none with this name.
   bool DeleteSnapshot(const std::string& name);
   void Sync(const std::string& path);

@@ -57,6 +57,7 @@ class Run {
         store_(&world_, &result->probes, config.blocks) {
     if (store_.files() != nullptr && service_.bucket() != nullptr)
       service_.bucket()->UseDirectory();
+    if (store_.bucket() != nullptr && service_.bucket() != nullptr) service_.bucket()->UseS3();
     for (const Branch branch : config.options.branches) world_.AddBranch(branch);
     if (config.options.schedule) world_.director().Replay(*config.options.schedule);
   }

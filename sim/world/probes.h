@@ -18,6 +18,7 @@ namespace jfs::sim {
 // zero.
 #define JFS_SIM_PROBES(X)                                               \
   X(kElections, "elections")                                            \
+  X(kCallsForwarded, "calls forwarded")                                 \
   X(kLogTruncations, "log truncations")                                 \
   X(kTornTails, "torn tails cut")                                       \
   X(kRotFound, "rot found in the log")                                  \

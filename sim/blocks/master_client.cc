@@ -1,0 +1,35 @@
+#include "sim/blocks/master_client.h"
+
+#include "core/base/status_macros.h"
+
+namespace jfs::sim {
+
+absl::StatusOr<blocks::MasterResponse> RespondToDataServer(
+    const blocks::MasterRequest& request, const absl::StatusOr<MasterGroup::Answer>& answer,
+    Micros now) {
+  JFS_RETURN_IF_ERROR(answer.status());
+  if (answer->reply.code != ns::Code::kOk)
+    return absl::FailedPreconditionError("the masters refuse");
+  return answer->manager->Respond(request, answer->reply, now);
+}
+
+std::unique_ptr<blocks::LeaderClient> MasterClient::PinnedTo(const net::HostPort& address,
+                                                             Duration timeout) {
+  return std::make_unique<MasterClient>(world_, network_, dice_.Next(),
+                                        net::MasterSelector::Options{.addresses = {address}},
+                                        timeout);
+}
+
+absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRequest& request) {
+  if (idle_.empty())
+    idle_.push_back(std::make_unique<net::MasterSelector>(options_, dice_.Between(0, UINT64_MAX)));
+  std::unique_ptr<net::MasterSelector> selector = std::move(idle_.back());
+  idle_.pop_back();
+  const absl::StatusOr<MasterGroup::Answer> answer = network_->Ask(
+      selector.get(), [&](auto& manager) { return manager.PlanCall(request); }, timeout_);
+  if (answer.ok()) last_leader_ = {selector->current(), {}};
+  idle_.push_back(std::move(selector));
+  return RespondToDataServer(request, answer, world_->now());
+}
+
+}  // namespace jfs::sim

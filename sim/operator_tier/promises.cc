@@ -1,0 +1,75 @@
+#include "sim/operator_tier/promises.h"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/crc32c.h"
+#include "core/blocks/object_format.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+// Returns the start and end of the part of a block that an object has.
+std::optional<std::pair<size_t, size_t>> FindPart(std::string_view block, std::string_view object) {
+  const std::optional<blocks::Footer> footer = blocks::DecodeFooter(
+      object.substr(object.size() - std::min(object.size(), blocks::kFooterBytes)));
+  if (!footer.has_value() || footer->prefix.bytes > block.size()) return std::nullopt;
+  const size_t start = footer->prefix.bytes;
+  const size_t end =
+      std::ranges::mismatch(block.substr(start), object.substr(0, footer->bytes)).in1 -
+      block.begin();
+  if (end == start || Crc32c(block.substr(0, start)) != footer->prefix.crc32c) return std::nullopt;
+  return std::pair(start, end);
+}
+
+}  // namespace
+
+Promises::Promises(const World* world, BlockStore* store) : world_(world), store_(store) {
+  store->WatchDeletions([this](const std::string& object) { Check(&object); });
+}
+
+void Promises::ForgetMoments() {
+  std::erase_if(ways_, [](const WayBack& one) { return !one.backup.has_value(); });
+}
+
+size_t Promises::CountStored(const std::string& bytes) const {
+  std::set<std::pair<size_t, size_t>> ranges;
+  for (const auto& [name, object] : store_->objects()) {
+    if (const auto part = FindPart(bytes, object)) ranges.insert(*part);
+  }
+  size_t stored = 0;
+  for (const auto& [start, end] : ranges) {
+    if (start <= stored) stored = std::max(stored, end);
+  }
+  return stored;
+}
+
+bool Promises::IsStoredOrStaged(const std::string& bytes) const {
+  const size_t stored = CountStored(bytes);
+  if (stored == bytes.size()) return true;
+  // After a power cut, the last chunks may be in a journal.
+  for (size_t at = stored - stored % blocks::kChunkBytes; at < bytes.size();
+       at += blocks::kChunkBytes) {
+    if (!rack_->Has(bytes.substr(at, blocks::kChunkBytes), /*anywhere=*/true)) return false;
+  }
+  return true;
+}
+
+void Promises::Check(const std::string* deleted) const {
+  for (const WayBack& way : ways_) {
+    if (world_->now() >= way.until) continue;
+    for (const auto& [path, file] : way.files) {
+      const std::string stored = file.Stored(), owed = way.backup ? stored : file.Owed();
+      if (deleted != nullptr && !FindPart(owed, *deleted)) continue;
+      if (owed == stored ? CountStored(owed) == owed.size() : IsStoredOrStaged(owed)) continue;
+      Violate("promise", Concat(way.backup ? "a backup" : "a retained moment", " has lost the ",
+                                file.open() ? "open" : "closed", " file ", path));
+    }
+  }
+}
+
+}  // namespace jfs::sim

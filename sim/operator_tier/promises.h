@@ -1,0 +1,55 @@
+#ifndef SIM_OPERATOR_TIER_PROMISES_H_
+#define SIM_OPERATOR_TIER_PROMISES_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/operator_tier/runbook.h"
+#include "sim/operator_tier/users.h"
+
+namespace jfs::sim {
+
+// A state to which the operator was promised a way back: a backup, or a retained moment.
+struct WayBack {
+  FileRecords files;
+  Micros until;
+  std::optional<kv::MemoryStore::Map> backup = {};
+  Runbook::Mirror* mirror = nullptr;
+  ns::Position position = {};
+  WallMillis time = {};
+};
+
+// The record of which bytes are owed to backups and retained moments, and until when. Most of these
+// promises are never used, so it looks for their bytes directly, and at each deletion of an object.
+// It takes nothing from the masters.
+class Promises {
+ public:
+  Promises(const World* world, BlockStore* store);
+  Promises(const Promises&) = delete;
+  Promises& operator=(const Promises&) = delete;
+
+  // The bytes of open files may be on these data servers instead. Call it before the first promise.
+  void set_rack(const Rack* rack) { rack_ = rack; }
+  std::vector<WayBack>& all() { return ways_; }
+  const std::vector<WayBack>& all() const { return ways_; }
+  // The mirror is replaced.
+  void ForgetMoments();
+
+  // Throws a Violation if bytes are gone. With `deleted`, it checks only what that object had.
+  void Check(const std::string* deleted = nullptr) const;
+  // Returns how many of a block's first bytes the store has, in any extents.
+  size_t CountStored(const std::string& bytes) const;
+
+ private:
+  bool IsStoredOrStaged(const std::string& bytes) const;
+
+  const World* const world_;
+  const BlockStore* const store_;
+  const Rack* rack_ = nullptr;
+  std::vector<WayBack> ways_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_PROMISES_H_
