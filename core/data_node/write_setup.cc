@@ -101,8 +101,7 @@ class WriteSetup {
     JFS_RETURN_IF_ERROR(CheckWriter(context_, operation_));
     JFS_ASSIGN_OR_RETURN(volume_, context_.volumes->Of(operation_.token.ns));
     // A request that is refused must not disturb the present writer.
-    JFS_ASSIGN_OR_RETURN(const std::optional<Replica> seen,
-                         context_.replicas->Look(request_.block));
+    JFS_ASSIGN_OR_RETURN(const std::optional<Replica> seen, LookAtReplica());
     JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));
     if (IsCurrent(seen)) JFS_RETURN_IF_ERROR(Decide(seen));
     if (plan_.kind == PlanKind::kSkip) return absl::OkStatus();
@@ -114,7 +113,7 @@ class WriteSetup {
     // From here on the drainer sees this writer.
     JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));
     // The older writer may have gone on, or ended the block.
-    JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim_->Look());
+    JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, LookAtReplica());
     JFS_RETURN_IF_ERROR(Decide(replica));
     if (plan_.kind == PlanKind::kConfirm || plan_.kind == PlanKind::kSkip) return absl::OkStatus();
     const bool is_new = plan_.kind == PlanKind::kStart || plan_.kind == PlanKind::kCopy;
@@ -145,6 +144,10 @@ class WriteSetup {
       return absl::OkStatus();
     }
     return absl::FailedPreconditionError("this data server is not in the pipeline of the block");
+  }
+
+  absl::StatusOr<std::optional<Replica>> LookAtReplica() const {
+    return context_.replicas->Look(request_.block, request_.generation_stamp);
   }
 
   bool IsCurrent(const std::optional<Replica>& replica) const {
@@ -266,7 +269,8 @@ absl::Status SendReplica(BlockReader* reader, uint64_t start, const SumFormat& f
 absl::StatusOr<BlockReader> FindTransferSource(const Context& context,
                                                const WriteOperation& operation, uint64_t* start) {
   const WriteRequest& request = operation.request;
-  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, context.replicas->Look(request.block));
+  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica,
+                       context.replicas->Look(request.block, request.generation_stamp));
   if (replica.has_value() && replica->block.generation_stamp >= request.generation_stamp) {
     *start = replica->block.prefix.bytes;
     if (replica->block.bytes >= request.min_bytes) return BlockReader::OfReplica(*replica);

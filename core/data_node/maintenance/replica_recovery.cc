@@ -176,8 +176,11 @@ absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim*
   const ns::BlockState& state = task.state;
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context_.volumes->Of(state.ns));
   JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim->Look());
-  JFS_ASSIGN_OR_RETURN(const std::optional<ns::Object> found, FindInStore(task, replica));
-  if (found.has_value()) return End(task, *found);
+  const absl::StatusOr<std::optional<ns::Object>> found = FindInStore(task, replica);
+  // Otherwise the masters would choose a corrupt replica again and again.
+  if (absl::IsDataLoss(found.status()) && replica.has_value()) claim->Recheck();
+  JFS_RETURN_IF_ERROR(found.status());
+  if (found->has_value()) return End(task, **found);
   OpenBlock block = *claim->header();
   // The bytes behind the corruption were acknowledged, too.
   if (block.corrupt && task.forced) JFS_RETURN_IF_ERROR(QuarantineCopy(context_, state, claim));

@@ -19,7 +19,8 @@ absl::Status IgnorePiece(uint64_t, std::string_view) { return absl::OkStatus(); 
 // Returns nothing for a stale replica: the pipeline has gone on without it.
 absl::StatusOr<std::optional<Replica>> FindCurrent(const Context& context, ns::BlockId block,
                                                    uint64_t generation_stamp) {
-  JFS_ASSIGN_OR_RETURN(std::optional<Replica> replica, context.replicas->Look(block));
+  JFS_ASSIGN_OR_RETURN(std::optional<Replica> replica,
+                       context.replicas->Look(block, generation_stamp));
   if (replica.has_value() && !context.masters->last_master_state().IsCurrent(
                                  replica->block.generation_stamp, generation_stamp))
     replica.reset();
@@ -44,10 +45,12 @@ absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken
   MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::Capture capture,
                        context.masters->FindCapture(block, token.snapshot, &master_state));
-  if (replica && (capture.stored() || !master_state.HasCapture(replica->block, capture)))
-    replica.reset();
   const bool enough_stored =
       capture.stored() || capture.stored_bytes >= std::max<uint64_t>(wanted_bytes, 1);
+  // A corrupt replica must not hide what the store has.
+  const bool needs_replica = !capture.stored() && (wanted_bytes == 0 || !enough_stored);
+  if (replica && !(needs_replica && master_state.HasCapture(replica->block, capture)))
+    replica.reset();
   if (!FollowsInSameCluster(capture.block.generation_stamp, generation_stamp) ||
       !(enough_stored || replica)) {
     return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,

@@ -159,12 +159,13 @@ absl::Status ReplicaMap::Load(ns::BlockId id, Entry* entry) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::optional<Replica>> ReplicaMap::Look(ns::BlockId id) {
+absl::StatusOr<std::optional<Replica>> ReplicaMap::Look(ns::BlockId id, uint64_t stale_before) {
   const MonitorLock lock(*monitor_);
   const auto at = entries_.find(id);
   if (at == entries_.end()) return std::nullopt;
   const std::shared_ptr<Entry> entry = at->second;
-  JFS_RETURN_IF_ERROR(Load(id, entry.get()));
+  const absl::Status loaded = Load(id, entry.get());
+  if (entry->block.generation_stamp >= stale_before) JFS_RETURN_IF_ERROR(loaded);
   if (entry->files == nullptr) return std::nullopt;
   if (entry->hidden) return std::nullopt;
   entry->looked_at = true;

@@ -52,8 +52,9 @@ class ReplicaMap {
   void Close() { spares_.Clear(); }
 
   // Returns nothing if there is no replica. For one that was found at the start, the first call
-  // reads all its bytes. An error means that they cannot be read.
-  absl::StatusOr<std::optional<Replica>> Look(ns::BlockId id);
+  // reads all its bytes. An error means that they cannot be read. An unreadable replica with a
+  // generation stamp below `stale_before` counts as absent instead.
+  absl::StatusOr<std::optional<Replica>> Look(ns::BlockId id, uint64_t stale_before = 0);
 
   // The exclusive right to change one replica. Its destructor gives it back.
   class Claim;
