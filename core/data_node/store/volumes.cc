@@ -274,7 +274,9 @@ void Volumes::NoteSource(const MasterState& master_state, const ns::VolumeList& 
     masters_->Ask<ns::NewStamps>(ns::ReserveStamps{ns::ReserveStamps::kConfirmGaps}).IgnoreError();
   const MonitorLock lock(*monitor_);
   self_ = owner;
-  seen_ = seen;
+  // Until a store has been asked, these masters may be a copy that it would expose. A server that
+  // believed them would accuse the original of a rollback.
+  seen_ = asked || !roles.empty() ? seen : contradicted.value_or(ObservedPosition());
   roles_ = std::move(roles);
   store_asked_ = asked || roles_.size() == reads.size();
   present_ = store_asked_ && !contradicted.has_value();
