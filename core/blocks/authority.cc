@@ -97,8 +97,9 @@ Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& know
   const bool missed =
       stamp <= known.forced_stamp && (replica.bytes > known.forced_bytes || replica.corrupt);
   if (own) {
-    const bool deleted = known.block.id == 0 && master_state_.cluster_mode.mirrored;
-    return {missed ? kQuarantine : kRemove, can_preserve && deleted};
+    // An earlier moment has the block open, and no object has these bytes.
+    const bool wanted = (missed || known.block.id == 0) && master_state_.cluster_mode.mirrored;
+    return {missed ? kQuarantine : kRemove, can_preserve && wanted};
   }
   // The cluster was restored or recovered since, and may never have heard of these bytes.
   const bool stored =

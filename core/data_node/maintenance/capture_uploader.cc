@@ -41,7 +41,7 @@ absl::StatusOr<std::optional<ns::Object>> StoreFromObjects(const Context& contex
   // An earlier cluster may have lost these bytes, and appended others under a later stamp.
   if (!master_state.Owns(capture.block.generation_stamp))
     last_stamp = capture.block.generation_stamp;
-  return SalvageBlock(context, state, std::nullopt, last_stamp);
+  return SalvageBlock(context, state, std::nullopt, {.last_stamp = last_stamp});
 }
 
 }  // namespace

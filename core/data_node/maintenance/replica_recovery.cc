@@ -159,7 +159,7 @@ absl::StatusOr<std::optional<ns::Object>> ReplicaRecovery::FindInStore(
     const RecoveryTask& task, const std::optional<Replica>& replica) {
   const bool own = context_.masters->last_master_state().Owns(task.state.block.generation_stamp);
   if (task.state.writers.empty() || (own && !task.forced)) return std::nullopt;
-  return SalvageBlock(context_, task.state, replica);
+  return SalvageBlock(context_, task.state, replica, {.forced = task.forced});
 }
 
 absl::Status ReplicaRecovery::End(const RecoveryTask& task, const ns::Object& object,

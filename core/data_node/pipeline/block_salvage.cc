@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -17,6 +18,10 @@ namespace {
 
 // No block has an id with this bit.
 constexpr ns::BlockId kScratchBlock = uint64_t{1} << 63;
+// A cut marker has the name of an object, with the generation stamp of the writer that was cut off,
+// and then this suffix. It is never deleted, since a backup of any age may need it.
+constexpr std::string_view kCutSuffix = "_cut";
+constexpr std::string_view kCutMarkerText = "A forced recovery has closed this block.\n";
 
 ns::Object ObjectOf(const Volume& volume, const Footer& footer) {
   const ns::Extent extent = footer.extent();
@@ -32,16 +37,25 @@ absl::StatusOr<Footer> ReadListedFooter(Volume* volume, const std::string& name,
       Concat("the footer of ", name, " is corrupt. To do without that object, move it away"));
 }
 
-// Returns the footers of all objects of a block, except the extents of `known`.
-absl::StatusOr<std::vector<Footer>> ListFooters(Env* env, Volume* volume, ns::BlockId block,
-                                                const ns::Object& known) {
+struct BlockListing {
+  std::vector<Footer> footers;
+  std::vector<uint64_t> cuts;  // the generation stamps of cut markers
+};
+
+// Returns all that the store has of a block, except the extents of `known`.
+absl::StatusOr<BlockListing> ListBlock(Env* env, Volume* volume, ns::BlockId block,
+                                       const ns::Object& known) {
   const std::string any = volume->NameOf({block, 0});
   std::vector<std::pair<std::string, uint64_t>> listed;
+  BlockListing listing;
   JFS_RETURN_IF_ERROR(volume->store().List(
       any.substr(0, any.rfind('_') + 1), [&](const std::string& name, uint64_t bytes) {
-        const std::optional<ObjectId> id = ParseObjectName(volume->id(), name);
-        if (id.has_value() && !known.HasExtent(id->stamp) && bytes > kFooterBytes)
-          listed.emplace_back(name, bytes);
+        const bool is_cut = name.ends_with(kCutSuffix);
+        const std::optional<ObjectId> id = ParseObjectName(
+            volume->id(), name.substr(0, name.size() - (is_cut ? kCutSuffix.size() : 0)));
+        if (!id.has_value()) return;
+        if (is_cut) return listing.cuts.push_back(id->stamp);
+        if (!known.HasExtent(id->stamp) && bytes > kFooterBytes) listed.emplace_back(name, bytes);
       }));
   std::vector<absl::StatusOr<Footer>> results(listed.size());
   TaskGroup readers(env);
@@ -55,13 +69,12 @@ absl::StatusOr<std::vector<Footer>> ListFooters(Env* env, Volume* volume, ns::Bl
     });
   }
   readers.Join();
-  std::vector<Footer> footers;
   for (const absl::StatusOr<Footer>& result : results) {
     if (absl::IsNotFound(result.status())) continue;
     JFS_RETURN_IF_ERROR(result.status());
-    footers.push_back(*result);
+    listing.footers.push_back(*result);
   }
-  return footers;
+  return listing;
 }
 
 // The contents that a block has had at some time.
@@ -84,12 +97,23 @@ class Salvage {
         best_{state.block.generation_stamp, 0, state.stored_bytes(), state.block.object},
         stored_(best_) {}
 
-  absl::StatusOr<std::optional<ns::Object>> Run(uint64_t last_stamp) {
-    JFS_ASSIGN_OR_RETURN(const std::vector<BlockVersion> versions, ListVersions());
-    for (const BlockVersion& version : versions) {
+  absl::StatusOr<std::optional<ns::Object>> Run(const SalvageOptions& options) {
+    JFS_ASSIGN_OR_RETURN(const BlockListing listing,
+                         ListBlock(context_.env, volume_, state_.block.id, state_.block.object));
+    uint64_t last_stamp = options.last_stamp;
+    for (const uint64_t cut : listing.cuts) {
+      if (!present_ && FollowsInSameCluster(cut, state_.block.generation_stamp))
+        last_stamp = std::min(last_stamp, cut);
+    }
+    for (const BlockVersion& version : ListVersions(listing.footers)) {
       if (version.generation_stamp > last_stamp) break;
       JFS_ASSIGN_OR_RETURN(const bool goes_on, Consider(version));
       if (!goes_on) break;
+    }
+    // An empty block is dropped, and no other cluster takes this one's appends for its own.
+    if (options.forced && present_ && best_.bytes > 0) {
+      const std::string name = volume_->NameOf({state_.block.id, best_.generation_stamp});
+      JFS_RETURN_IF_ERROR(volume_->store().Put(Concat(name, kCutSuffix), kCutMarkerText));
     }
     if (best_.bytes == state_.stored_bytes()) return ns::Object();
     if (best_.is_replica && best_.start == first_new_) return std::nullopt;
@@ -122,9 +146,7 @@ class Salvage {
 
   // Returns the replica and the objects of the block's writer, and of later ones in the same
   // cluster, in the order in which they were written.
-  absl::StatusOr<std::vector<BlockVersion>> ListVersions() const {
-    JFS_ASSIGN_OR_RETURN(const std::vector<Footer> footers,
-                         ListFooters(context_.env, volume_, state_.block.id, state_.block.object));
+  std::vector<BlockVersion> ListVersions(const std::vector<Footer>& footers) const {
     const uint64_t stamp = state_.block.generation_stamp;
     // An object without a generation stamp will do if no other writer can have made it.
     const bool sole = footers.size() == 1 && !state_.block.object.exists();
@@ -197,7 +219,8 @@ absl::StatusOr<ns::Object> FindPrefix(Env* env, Volume* volume, const OpenBlock&
                                       const ns::Object& known) {
   JFS_ASSIGN_OR_RETURN(const bool is_known, EndsPrefix(volume, replica.id, known, replica.prefix));
   if (is_known) return known;
-  JFS_ASSIGN_OR_RETURN(std::vector<Footer> footers, ListFooters(env, volume, replica.id, {}));
+  JFS_ASSIGN_OR_RETURN(BlockListing listing, ListBlock(env, volume, replica.id, {}));
+  std::vector<Footer>& footers = listing.footers;
   // The fewest extents are best.
   std::ranges::sort(footers, {},
                     [](const Footer& one) { return std::pair(one.prefix.bytes, one.id); });
@@ -237,9 +260,9 @@ absl::Status QuarantineWithPrefix(const Context& context, const ns::BlockState& 
 absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const ns::BlockState& state,
                                                        const std::optional<Replica>& replica,
-                                                       uint64_t last_stamp) {
+                                                       const SalvageOptions& options) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Of(state.ns));
-  return Salvage(context, volume, state, replica).Run(last_stamp);
+  return Salvage(context, volume, state, replica).Run(options);
 }
 
 absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,

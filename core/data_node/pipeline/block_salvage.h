@@ -15,14 +15,21 @@
 // does not know. Their footers say which writer they are from.
 namespace jfs::blocks {
 
+struct SalvageOptions {
+  uint64_t last_stamp = UINT64_MAX;  // objects with a higher generation stamp are ignored
+  // The block is closed although synced bytes may be missing, and a later append can put others in
+  // their place. No object would show that, so the store gets a cut marker.
+  bool forced = false;
+};
+
 // Returns the object with which the recovery of a block ends: a new one with everything that was
-// ever appended to the bytes of `state`, up to the first truncation or concat. It does not exist if
-// nothing was. Returns nothing if the store knows no better than `replica`, which is the one that
-// the masters have chosen, if any. Objects with a generation stamp above `last_stamp` are ignored.
+// ever appended to the bytes of `state`, up to the first truncation, concat or forced recovery. It
+// does not exist if nothing was. Returns nothing if the store knows no better than `replica`, which
+// is the one that the masters have chosen, if any.
 absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const ns::BlockState& state,
                                                        const std::optional<Replica>& replica,
-                                                       uint64_t last_stamp = UINT64_MAX);
+                                                       const SalvageOptions& options);
 
 // Puts a copy of the claim's replica into lost+found. It begins with the first byte of the block if
 // the store still has its prefix. `known` is what the masters say. REQUIRES: Claim::files().
