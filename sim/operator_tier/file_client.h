@@ -20,9 +20,11 @@ inline constexpr char kFilesRoot[] = "/d";
 struct Staging {
   std::vector<const DataServer*> servers = {};
   Micros since = {};
+  bool given_up = false;  // a backup or a drill has no claim on them
 
   // Nothing else excuses the loss of a synced byte.
   bool MayBeLost() const {
+    if (given_up) return true;
     return !servers.empty() && std::ranges::all_of(servers, [this](const DataServer* one) {
       return one->DamagedSince(since);
     });

@@ -39,7 +39,7 @@ void Users::ConnectTo(const Site& site) {
 
 void Users::GoBackTo(const FileRecords& files, bool keeps_synced) {
   files_ = files;
-  keeps_synced_ = keeps_synced;
+  for (auto& [path, file] : files_) file.staging.given_up |= !keeps_synced;
 }
 
 void Users::Work() {
@@ -152,14 +152,15 @@ void Users::Close(const std::string& path) {
   FileRecord& file = files_[path];
   const bool recovers = !client_->Writes(path);
   // Until its lease is recovered, the file may be unreadable, but must not show other bytes.
-  const std::string early = recovers && keeps_synced_ ? client_->Read(path).value_or("") : "";
+  const std::string early =
+      recovers && !file.staging.given_up ? client_->Read(path).value_or("") : "";
   if (!Agree(early, file.synced)) {
     Violate("open-files", path + " shows other bytes before its lease is recovered");
   }
   ExpectDone(RetryWrite(path, [&] { return client_->Close(path); }), "close", path);
   if (recovers || file.staging.MayBeLost()) {
-    const std::string read = ReadAtLeast(path, keeps_synced_ ? file.Owed() : file.Stored());
-    if (keeps_synced_ && !Agree(read, file.synced))
+    const std::string read = ReadAtLeast(path, file.Owed());
+    if (!file.staging.given_up && !Agree(read, file.synced))
       Violate("open-files", path + " has other bytes in place of lost ones");
     file.synced = read;
   }
@@ -196,7 +197,6 @@ void Users::ResumeAll() {
 
 void Users::CloseAll() {
   for (const auto& [path, unused] : versions_) Close(path);
-  keeps_synced_ = true;
 }
 
 void Users::DeleteAll() {

@@ -85,7 +85,6 @@ class Users {
   const FaultPeriods* faults_;
   std::optional<FileClient> client_;
   FileRecords files_;
-  bool keeps_synced_ = true;
   std::map<std::string, std::vector<std::string>> versions_;  // of each path, ever
 };
 
