@@ -230,7 +230,7 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   const bool reports = std::holds_alternative<MirrorProgress>(command.operation);
   if (changed || (state.outbox.record().whole && !reports)) {
     // These rows are mirrored, so they can only go as a part of a mutation.
-    state.faults.RemoveExpired(counters.wall, &tx->rows());
+    state.faults.RemoveExpired(counters, &tx->rows());
     ++counters.sequence;
     CHECK_EQ(counters.sequence >> 48, 0u);
   }

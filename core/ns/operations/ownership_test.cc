@@ -439,7 +439,29 @@ TEST(FaultTest, AForcedRecoveryIsRememberedForThirtyDays) {
   cluster.wall += FaultTable::kIncompleteMillis;
   cluster.Run(Advance{});
   cluster.Make("/d/");
-  EXPECT_EQ(cluster.Counts(), "0 0 0");
+  EXPECT_EQ(cluster.Counts(), "0 0 1") << "the clock may be wrong";
+}
+
+TEST(FaultTest, AForcedRecoveryExpiresOnceBothClocksHaveRunOn) {
+  constexpr uint64_t kKept = FaultTable::kIncompleteMillis;
+  const auto remains = [](uint64_t logged, uint64_t wall, uint64_t log_time, uint16_t lineage = 1) {
+    FaultTable table;
+    table.Restore({1, 1, {.fault = BlockFault::kIncomplete, .log_time_millis = logged}});
+    CountersRecord now;
+    now.lineage = lineage;
+    now.wall = WallMillis(wall);
+    now.log_time_millis = log_time;
+    kv::WriteBatch batch;
+    uint64_t hash = 0;
+    RowWriter rows(&batch, &hash, nullptr);
+    table.RemoveExpired(now, &rows);
+    return table.incomplete() > 0;
+  };
+  EXPECT_FALSE(remains(5, kKept, kKept + 5));
+  EXPECT_TRUE(remains(5, kKept, kKept + 4));
+  EXPECT_TRUE(remains(5, kKept - 1, kKept + 5));
+  EXPECT_FALSE(remains(9 * kKept, kKept, kKept, /*lineage=*/2));
+  EXPECT_FALSE(remains(/*logged=*/0, kKept, 0)) << "a row of 0.4.0";
 }
 
 TEST(FaultTest, RecoveriesAreListedInPagesAndMayRemoveTheirBlock) {

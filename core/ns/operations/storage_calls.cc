@@ -120,8 +120,10 @@ absl::Status RecordForced(Transaction* tx, InodeId file, const BlockAt& at, uint
     bytes = std::min(bytes, row.record.bytes);
     faults.Remove(row, &tx->rows());
   }
-  faults.Insert({at.block.id, stamp, {BlockFault::kIncomplete, file, at.index, bytes, tx->wall()}},
-                &tx->rows());
+  FaultRecord record{BlockFault::kIncomplete, file, at.index, bytes, tx->wall()};
+  if (tx->state().HasVersion(kVersion050))
+    record.log_time_millis = std::max<uint64_t>(tx->state().counters.log_time_millis, 1);
+  faults.Insert({at.block.id, stamp, record}, &tx->rows());
   return absl::OkStatus();
 }
 

@@ -199,11 +199,13 @@ struct FaultRecord {
   // Only for kIncomplete: the length that the block got, and when.
   uint64_t bytes = 0;
   WallMillis time = {};
+  uint64_t log_time_millis = 0;  // 0 before version 0.5.0
 
   static void Fields(auto& a, auto& self) {
     a.Choice(self.fault, BlockFault::kIncomplete);
     a.Require(self.fault != BlockFault::kNone);
     a(self.file_id, self.index, self.bytes, self.time);
+    if (a.Since(3, self.log_time_millis != 0)) a(self.log_time_millis);
   }
   friend bool operator==(const FaultRecord&, const FaultRecord&) = default;
 };

@@ -61,10 +61,16 @@ void FaultTable::Remove(const FaultRow& row, RowWriter* rows) {
   }
 }
 
-void FaultTable::RemoveExpired(WallMillis now, RowWriter* rows) {
+void FaultTable::RemoveExpired(const CountersRecord& now, RowWriter* rows) {
   for (int i = 0; i < kMaxExpired && !incomplete_.empty(); ++i) {
     const auto [time, block, stamp] = incomplete_.begin()->first;
-    if (now.value < time.value + kIncompleteMillis) return;
+    if (now.wall.value < time.value + kIncompleteMillis) return;
+    if (const uint64_t logged = incomplete_.begin()->second.log_time_millis; logged != 0) {
+      // The log time of an earlier lineage may be that of another log.
+      const bool same = (stamp >> kLineageShift) + 1 == now.lineage;
+      if (now.log_time_millis < (same ? logged : now.lineage_began_millis) + kIncompleteMillis)
+        return;
+    }
     Remove({block, stamp, incomplete_.begin()->second}, rows);
   }
 }

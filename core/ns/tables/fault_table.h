@@ -46,8 +46,9 @@ class FaultTable {
   void Insert(const FaultRow& row, RowWriter* rows);
   // REQUIRES: this very row exists.
   void Remove(const FaultRow& row, RowWriter* rows);
-  // Removes up to kMaxExpired rows of forced recoveries that are kIncompleteMillis old.
-  void RemoveExpired(WallMillis now, RowWriter* rows);
+  // Removes up to kMaxExpired rows of forced recoveries that are kIncompleteMillis old, both by the
+  // wall clock and in log time. Without its row, a late replica would not go to lost+found.
+  void RemoveExpired(const CountersRecord& now, RowWriter* rows);
 
   uint64_t missing() const { return missing_; }
   uint64_t corrupt() const { return corrupt_; }
