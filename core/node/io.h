@@ -255,7 +255,7 @@ struct ClientReply {
     kReply,      // `reply` is the namespace's answer, success or refusal
     kNotLeader,  // did not happen here: ask `leader` (NodeId{}: unknown)
     kNotReady,   // did not happen: leader, but not yet able to serve; the same master again
-    kBusy,       // did not happen: a budget is used up; the same master again
+    kBusy,       // did not happen: a budget, which `reply` may name, is used up; the same again
     kDiskLow,    // did not happen: a majority is short of disk space
     kUnknown,    // may or may not happen: leadership was lost under way
     kTooLarge,   // did not happen: the command exceeds the size limit

@@ -67,6 +67,9 @@ struct Config {
   // A recursive permission check of more rows goes in slices of this size. At most
   // ns::SubtreeCheck::kMaxRowsInCommand.
   uint32_t subtree_rows_per_step = 256;
+  // The leader refuses writes of a user who has this much in the retry cache. That takes about
+  // 30,000 usual calls a second for ten minutes.
+  uint64_t retry_cache_bytes_per_user = uint64_t{4} << 30;
   uint64_t snapshot_chunk_bytes = 1 << 20;
   uint32_t snapshot_chunks_in_flight = 4;
   Duration snapshot_retry = 2 * kSecond;     // without an answer from the follower

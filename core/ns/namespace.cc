@@ -503,6 +503,16 @@ Migration Namespace::migration() const {
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 
+absl::StatusOr<bool> Namespace::ExceedsRetryCacheShare(const kv::View& view, const Command& command,
+                                                       uint64_t limit) const {
+  RetryCache& cache = impl_->state().retry_cache;
+  if (cache.totals().bytes < limit || command.caller.superuser || !command.call.remembered() ||
+      cache.BytesOf(command.caller.user) < limit)
+    return false;
+  JFS_ASSIGN_OR_RETURN(const std::optional<RetryRecord> known, cache.Lookup(view, command.call));
+  return !known.has_value();
+}
+
 Namespace::RetryCacheStatus Namespace::retry_cache() const {
   const RetryCache& cache = impl_->state().retry_cache;
   return {cache.totals().rows, cache.totals().bytes};

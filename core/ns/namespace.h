@@ -180,6 +180,10 @@ class Namespace {
     uint64_t rows = 0, bytes = 0;
   };
   RetryCacheStatus retry_cache() const;
+  // Returns whether a command would add to the retry cache although its user has `limit` bytes
+  // there. A retry adds nothing, and must get its reply before that is forgotten.
+  absl::StatusOr<bool> ExceedsRetryCacheShare(const kv::View& view, const Command& command,
+                                              uint64_t limit) const;
   struct DirectoryCacheStatus {
     uint64_t directories = 0;
     uint64_t misses = 0;  // directories that were read from the store since Open

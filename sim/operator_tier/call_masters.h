@@ -18,6 +18,7 @@ struct ClientCall {
   ns::CallId id;
   Duration timeout;
   bool declares_retries;  // as Hadoop's client does, so that followers forward them
+  ns::Caller caller = MasterGroup::Superuser();
 };
 
 // One attempt of a call at one address.

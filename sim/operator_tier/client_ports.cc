@@ -42,11 +42,11 @@ void ClientPorts::Accept(NodeId node, Call call, Cluster::Answer done) {
   RunWhenAwake(
       node, ports_.at(node).master->run(), [this, handle, call = std::move(call)](Port& port) {
         if (call.declared_retry && Forward(port, handle, call)) return;
-        const ns::Caller caller = MasterGroup::Superuser();
         if (const auto* const operation = std::get_if<ns::Operation>(&call.plan)) {
-          port.master->Take(node::ClientCommand{handle, {1, caller, call.id, *operation}});
+          port.master->Take(node::ClientCommand{handle, {1, call.caller, call.id, *operation}});
         } else {
-          port.master->Take(node::ClientRead{handle, {1, caller, std::get<ns::Query>(call.plan)}});
+          port.master->Take(
+              node::ClientRead{handle, {1, call.caller, std::get<ns::Query>(call.plan)}});
         }
       });
 }
@@ -100,7 +100,7 @@ NodeId ClientPorts::FindTarget(const Port& port) {
 bool ClientPorts::Forward(Port& follower, node::CallHandle handle, const Call& call) {
   const NodeId self = follower.master->id(), leader = FindTarget(follower);
   const std::optional<uint64_t> id =
-      follower.table.Add(leader, "hdfs", follower.master->LocalNow());
+      follower.table.Add(leader, call.caller.user, follower.master->LocalNow());
   if (!id.has_value()) return false;
   follower.forwarded[*id] = handle;
   Send(self, leader, [this, self, id, call](Port& port) { ServeForwarded(port, self, *id, call); });

@@ -26,6 +26,7 @@ class ClientPorts {
   struct Call {
     MasterGroup::Plan plan;
     ns::CallId id;
+    ns::Caller caller;
     bool declared_retry = false;
     Micros sent;
   };

@@ -30,6 +30,7 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   config.log.block_bytes = options_.disk.block_bytes;
   config.flush_after_log_bytes = config.log.segment_bytes = 64 << 10;
   config.limits.retry_cache_millis = ClientPorts::kRetryCacheTime / kMillisecond;
+  config.retry_cache_bytes_per_user = kRetryCacheShare;
   // Writers keep their files open without renewing their leases.
   config.file_leases.soft = config.file_leases.hard = 24 * 3600 * kSecond;
   for (uint64_t id = 1; id <= masters; ++id) config.raft.initial_members.emplace_back(id);
@@ -122,7 +123,12 @@ ns::CallId Deployment::NextCallId() {
 }
 
 absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
-  const ClientCall call{plan, NextCallId(), 8 * kSecond, /*declares_retries=*/true};
+  return AskAs(Superuser(), NextCallId(), plan);
+}
+
+absl::StatusOr<MasterGroup::Answer> Deployment::AskAs(const ns::Caller& caller,
+                                                      const ns::CallId& id, Planner plan) {
+  const ClientCall call{plan, id, 8 * kSecond, /*declares_retries=*/true, caller};
   net::MasterSelector selector = selector_;
   absl::StatusOr<Answer> answer;
   faults_->Retry([&] {
@@ -145,7 +151,7 @@ absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const
   if (planner == nullptr) return CallAttempt();
   CallAttempt attempt{&master, managers_.at(planner->id())};
   JFS_ASSIGN_OR_RETURN(Plan plan, call.plan(*attempt.manager));
-  ports_.Accept(node, {std::move(plan), call.id, declared_retry, world_->now()},
+  ports_.Accept(node, {std::move(plan), call.id, call.caller, declared_retry, world_->now()},
                 ReplySlot::Filling(attempt.slot));
   return attempt;
 }

@@ -24,6 +24,8 @@ namespace jfs::sim {
 // any number of them can run at once. It must outlive the events of its world.
 class Deployment final : public MasterGroup, private ProcessHost, private NetworkHost {
  public:
+  static constexpr uint64_t kRetryCacheShare = 4 << 10;  // bytes for each user
+
   // `number` is unique in the run. The masters do not run yet.
   Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
              uint64_t masters, PlantedBugs bugs);
@@ -62,6 +64,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
 
   // Like Hadoop's client, it repeats a call with the same id until the faults are over.
   absl::StatusOr<Answer> Ask(Planner plan) override;
+  absl::StatusOr<Answer> AskAs(const ns::Caller& caller, const ns::CallId& id, Planner plan);
   void Heartbeat(const blocks::DataServerInfo& server) override;
   void Leave(const std::string& server) override;
   void Watch(Watcher /*watcher*/) override {}

@@ -31,11 +31,9 @@ constexpr Duration kProcedureTime = 70 * kSecond;
 constexpr struct {
   const char* name;
   std::unique_ptr<Actor> (*make)();
-} kFeatures[] = {{"schedules", &MakeScheduleActor},
-                 {"trash", &MakeTrashActor},
-                 {"inotify", &MakeWatchActor},
-                 {"quotas", &MakeQuotaActor},
-                 {"cycles", &MakeCycleActor}};
+} kFeatures[] = {{"schedules", &MakeScheduleActor}, {"trash", &MakeTrashActor},
+                 {"inotify", &MakeWatchActor},      {"quotas", &MakeQuotaActor},
+                 {"cycles", &MakeCycleActor},       {"floods", &MakeFloodActor}};
 
 class Operator {
  public:

@@ -297,6 +297,17 @@ std::optional<ns::Reply> RaftNode::RefuseIfTooNew(const ns::Operation& operation
 }
 
 absl::StatusOr<bool> RaftNode::Admit(const StepContext& step, ClientCommand* call) {
+  JFS_ASSIGN_OR_RETURN(
+      const bool too_much,
+      state()->ExceedsRetryCacheShare(rows(), call->command, config_.retry_cache_bytes_per_user));
+  if (too_much) {
+    out_.replies.push_back(
+        {.call = call->call,
+         .outcome = ClientReply::Outcome::kBusy,
+         .reply = {
+             .arguments = {"This user's writes have filled their share of the retry cache."}}});
+    return true;
+  }
   JFS_ASSIGN_OR_RETURN(std::optional<ns::SubtreeCheck> check, subtrees_.Find(call->command));
   if (check.has_value()) {
     subtrees_.Add(step, std::move(*call), *std::move(check));

@@ -1,9 +1,11 @@
 #include "core/ns/tables/retry_cache.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/hash.h"
 #include "core/base/status_macros.h"
 #include "core/ns/rows/keys.h"
 
@@ -29,10 +31,28 @@ absl::Status RetryCache::Insert(const kv::View& view, uint64_t index, uint32_t o
   Entry entry{{record.call, index, ordinal, RetryRowBytes(key, value), record.log_time_millis},
               rows->Insert(key, value)};
   JFS_RETURN_IF_ERROR(index_.Add(view, entry.row, rows->batch()));
+  Charge(record, entry.row.bytes);
   if (oldest_.size() + 1 == totals().rows && oldest_.size() < window_) {
     oldest_.push_back(std::move(entry));
   }
   return absl::OkStatus();
+}
+
+void RetryCache::Charge(const RetryRecord& record, uint64_t bytes) {
+  constexpr uint64_t kPeriodMillis = 20'000;
+  if (periods_.empty() || record.log_time_millis > periods_.back().end_millis)
+    periods_.push_back({record.log_time_millis + kPeriodMillis});
+  periods_.back().bytes_by_user[static_cast<uint16_t>(Hash64(record.user))] += bytes;
+}
+
+uint64_t RetryCache::BytesOf(const std::string& user) const {
+  const auto key = static_cast<uint16_t>(Hash64(user));
+  uint64_t bytes = 0;
+  for (const Period& period : periods_) {
+    const auto found = period.bytes_by_user.find(key);
+    if (found != period.bytes_by_user.end()) bytes += found->second;
+  }
+  return bytes;
 }
 
 absl::StatusOr<uint64_t> RetryCache::OldestAge(const kv::View& view, uint64_t now_millis) {
@@ -59,6 +79,9 @@ absl::Status RetryCache::RemoveOldest(const kv::View& view, RowWriter* rows) {
 
 absl::Status RetryCache::Expire(const kv::View& view, uint64_t now_millis, uint64_t keep_millis,
                                 RowWriter* rows) {
+  while (!periods_.empty() &&
+         periods_.front().end_millis <= now_millis - std::min(now_millis, keep_millis))
+    periods_.pop_front();
   while (totals().rows > 0) {
     JFS_ASSIGN_OR_RETURN(const uint64_t age, OldestAge(view, now_millis));
     if (age < keep_millis) break;

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/base/lookup_map.h"
 #include "core/kv/view.h"
 #include "core/ns/api/request.h"
 #include "core/ns/rows/call_index.h"
@@ -20,7 +21,7 @@ namespace jfs::ns {
 // Remembers calls and their replies. The rows have the key (log index, number of the command in its
 // entry), so that they are written and removed in order. Memory has only the oldest few. Rows go
 // only by their age: with a limit in bytes, one busy user could make the retries of others run
-// twice.
+// twice. Instead, the leader refuses new calls of a user who has too much.
 //
 // `view` must show all that was written to `rows`. Statuses are read errors or corrupt rows.
 class RetryCache {
@@ -41,6 +42,9 @@ class RetryCache {
                       RowWriter* rows);
 
   const RetryTotals& totals() const { return index_.totals(); }
+  // Returns about how many of those bytes this process has inserted for a user. It differs between
+  // masters, so no command may depend on it.
+  uint64_t BytesOf(const std::string& user) const;
 
  private:
   static constexpr size_t kIndexRowsPerWindow = 16;
@@ -50,12 +54,20 @@ class RetryCache {
     uint64_t row_hash = 0;
   };
 
+  // The rows of some seconds of log time. A short hash stands for a user, which bounds the memory.
+  struct Period {
+    uint64_t end_millis = 0;
+    LookupMap<uint16_t, uint64_t> bytes_by_user = {};
+  };
+
+  void Charge(const RetryRecord& record, uint64_t bytes);
   // Returns the age of the oldest row, which is then in oldest_. REQUIRES: there is one.
   absl::StatusOr<uint64_t> OldestAge(const kv::View& view, uint64_t now_millis);
   absl::Status RemoveOldest(const kv::View& view, RowWriter* rows);
 
   CallIndex index_;
   size_t window_;
+  std::deque<Period> periods_;
   std::deque<Entry> oldest_;  // the first rows, without a gap
   std::string newest_key_;    // of the last Insert, for its preconditions
   uint64_t newest_millis_ = 0;

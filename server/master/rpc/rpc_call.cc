@@ -30,6 +30,8 @@ rpc::IpcError NodeError(const node::ClientReply& reply, protocol::Category categ
           "This master leads, but is not ready to serve yet. Try again. If this lasts, 'nameraft "
           "status' says why.");
     case Outcome::kBusy:
+      if (!reply.reply.arguments.empty())
+        return rpc::RetriableError(reply.reply.arguments.front() + " Try again later.");
       return rpc::RetriableError("This master has too many calls under way. Try again.");
     case Outcome::kDiskLow:
       return rpc::IoError(

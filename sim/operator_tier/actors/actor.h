@@ -51,6 +51,8 @@ std::unique_ptr<Actor> MakeWatchActor();
 std::unique_ptr<Actor> MakeQuotaActor();
 // Repeats a short cycle of calls hundreds of times, for the cost oracle of Deployment.
 std::unique_ptr<Actor> MakeCycleActor();
+// Floods the retry cache as a user without permissions, which must stop only that user's new calls.
+std::unique_ptr<Actor> MakeFloodActor();
 
 }  // namespace jfs::sim
 
