@@ -46,7 +46,11 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   // Preserving cuts a corrupt replica, all of which an operator may need.
   const bool quarantines = disposal.action == Action::kQuarantine;
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
-    JFS_RETURN_IF_ERROR(PreserveReplica(context, master_state, claim));
+    const absl::Status preserved = PreserveReplica(context, master_state, claim);
+    // The upload has exposed corruption, which must not fail the writer that needs the room.
+    if (absl::IsDataLoss(preserved) && claim->header()->bytes < block->bytes)
+      return DisposeOfReplica(context, master_state, known, needs_room, claim);
+    JFS_RETURN_IF_ERROR(preserved);
     // The object has added its footer to the file, and may share it.
     if (quarantines) JFS_RETURN_IF_ERROR(claim->Continue(*block));
   }
