@@ -44,13 +44,13 @@ TEST_F(MetaDirectoryTest, SetAsideDeletesNothingAndSparesARunningMaster) {
   {
     const auto held = MetaDirectory::Open(directory.path(), NodeId(2));
     std::ofstream(directory.path() + "/log/segment") << "entries";
-    EXPECT_TRUE(absl::IsUnavailable(MetaDirectory::SetAside(directory.path(), "1").status()));
+    EXPECT_TRUE(absl::IsUnavailable(MetaDirectory(directory.path()).SetAside("1").status()));
   }
-  const std::string aside = MetaDirectory::SetAside(directory.path(), "1").value();
-  EXPECT_EQ(MetaDirectory::SetAside(directory.path(), "2").value(), "");
+  const std::string aside = MetaDirectory(directory.path()).SetAside("1").value();
+  EXPECT_EQ(MetaDirectory(directory.path()).SetAside("2").value(), "");
   EXPECT_EQ(Open(3), absl::OkStatus());
-  EXPECT_FALSE(MetaDirectory::HasLog(directory.path()));
-  EXPECT_TRUE(MetaDirectory::HasLog(aside));
+  EXPECT_FALSE(MetaDirectory(directory.path()).HasLog());
+  EXPECT_TRUE(MetaDirectory(aside).HasLog());
 }
 
 TEST_F(MetaDirectoryTest, AnInterruptedSetAsideMustBeRepeated) {
@@ -58,14 +58,14 @@ TEST_F(MetaDirectoryTest, AnInterruptedSetAsideMustBeRepeated) {
   std::filesystem::create_directory(directory.path() + "/set-aside.new");
   std::filesystem::rename(identity, directory.path() + "/set-aside.new/IDENTITY");
   EXPECT_THAT(std::string(Open(2).message()), HasSubstr("interrupted"));
-  const std::string aside = MetaDirectory::SetAside(directory.path(), "1").value();
-  EXPECT_EQ(MetaDirectory::ReadFirstNumber(aside).value(), NodeId(2));
+  const std::string aside = MetaDirectory(directory.path()).SetAside("1").value();
+  EXPECT_EQ(MetaDirectory(aside).ReadFirstNumber().value(), NodeId(2));
   EXPECT_EQ(Open(2), absl::OkStatus());
 }
 
 TEST_F(MetaDirectoryTest, SetAsideLeavesOtherDirectoriesAlone) {
   std::ofstream(directory.path() + "/passwd") << "root";
-  EXPECT_TRUE(absl::IsFailedPrecondition(MetaDirectory::SetAside(directory.path(), "1").status()));
+  EXPECT_TRUE(absl::IsFailedPrecondition(MetaDirectory(directory.path()).SetAside("1").status()));
 }
 
 TEST_F(MetaDirectoryTest, AnotherNodesIsRefusedByName) {
@@ -123,16 +123,14 @@ TEST_F(MetaDirectoryTest, NoMasterRunsWhileABackupIsRestored) {
     const auto opened =
         MetaDirectory::Open(directory.path(), NodeId(1), MetaDirectory::Use::kRestore);
     ASSERT_TRUE(opened.ok());
-    EXPECT_FALSE((*opened)->restoring());
-    ASSERT_EQ((*opened)->BeginRestore(), absl::OkStatus());
+    ASSERT_EQ((*opened)->Restore([] { return absl::CancelledError(); }), absl::CancelledError());
   }
   EXPECT_THAT(std::string(Open(1).message()), HasSubstr("has not finished: repeat it"));
   {
     const auto again =
         MetaDirectory::Open(directory.path(), NodeId(1), MetaDirectory::Use::kRestore);
     ASSERT_TRUE(again.ok());
-    EXPECT_TRUE((*again)->restoring());
-    ASSERT_EQ((*again)->EndRestore(), absl::OkStatus());
+    ASSERT_EQ((*again)->Restore([] { return absl::OkStatus(); }), absl::OkStatus());
   }
   EXPECT_EQ(Open(1), absl::OkStatus());
 }

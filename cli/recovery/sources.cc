@@ -50,7 +50,7 @@ absl::Status ReadFlushedPosition(RecoverySource* out) {
   const bool empty = std::filesystem::is_empty(out->place + "/state", error) || error;
   if (error == std::errc::permission_denied)
     return absl::PermissionDeniedError("permission denied");
-  if (empty || !storage::MetaDirectory::HasLog(out->place))
+  if (empty || !storage::MetaDirectory(out->place).HasLog())
     return absl::NotFoundError("it has no log or no state");
   const storage::StateDirectoryOptions options = master::StateOptions({});
   JFS_ASSIGN_OR_RETURN(const std::string current,

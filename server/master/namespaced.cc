@@ -25,17 +25,17 @@ using storage::MetaDirectory;
 
 absl::StatusOr<std::unique_ptr<daemon::Daemon>> StartMaster(Config config, net::EventLoop* loop) {
   for (const std::string& sentence : DescribeOpenPorts(config)) spdlog::warn(sentence);
-  const NodeId kept = MetaDirectory::ReadNumber(config.meta_dir).value_or(NodeId{});
+  const NodeId kept = MetaDirectory(config.meta_dir).ReadNumber().value_or(NodeId{});
   if (kept != NodeId{} && config.backend != Backend::kOts) {
     config.self = kept;
-  } else if (config.joins && !MetaDirectory::HasLog(config.meta_dir)) {
+  } else if (config.joins && !MetaDirectory(config.meta_dir).HasLog()) {
     return NewMaster::Create(config, loop);
   } else if (config.place == NodeId{}) {
     return absl::FailedPreconditionError(
         Concat(config.meta_dir, " belongs to another master: a new one needs an empty directory"));
   } else if (config.joins && config.masters.size() > 1) {
     // Its file may have the new set already, although it was down during the change.
-    config.self = MetaDirectory::ReadFirstNumber(config.meta_dir).value_or(config.place);
+    config.self = MetaDirectory(config.meta_dir).ReadFirstNumber().value_or(config.place);
   }
   JFS_ASSIGN_OR_RETURN(std::unique_ptr<Master> master, Master::Create(config, loop));
   spdlog::info(
@@ -64,7 +64,7 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
   JFS_ASSIGN_OR_RETURN(auto warnings, CheckUsableNames(settings, config));
   const IdleKeys idle = FindIdleKeys(reader, config);
   warnings.insert(warnings.end(), idle.all.begin(), idle.all.end());
-  NodeId label = MetaDirectory::ReadNumber(config.meta_dir).value_or(NodeId{});
+  NodeId label = MetaDirectory(config.meta_dir).ReadNumber().value_or(NodeId{});
   if (label == NodeId{} && !config.joins) label = config.place;
   return daemon::Startup{
       .log_level = config.log_level,

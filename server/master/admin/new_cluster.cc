@@ -7,11 +7,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <filesystem>
 #include <iterator>
 #include <memory>
 #include <optional>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -158,17 +156,6 @@ absl::Status CheckBackend(const Config& config) {
       "its namespace.meta-dir may be empty");
 }
 
-// Returns whether a master has ever used the meta directory.
-absl::StatusOr<bool> IsUsed(const MetaDirectory& meta) {
-  for (const std::string& part : {meta.log_path(), meta.state_path()}) {
-    std::error_code error;
-    const bool empty = std::filesystem::is_empty(part, error);
-    if (error) return os::ErrnoStatus(error.value(), "list", part);
-    if (!empty) return true;
-  }
-  return false;
-}
-
 // Copies one file of the backup to the staged files. `copied` counts the bytes of all files.
 absl::Status CopyFile(const std::string& from, const node::SnapshotFile& file, uint64_t all_bytes,
                       uint64_t* copied, storage::StateDirectory* to) {
@@ -213,6 +200,19 @@ absl::Status CopyFiles(const storage::BackupManifest& manifest, const std::strin
   return state->Install().status();
 }
 
+// Opens the state, lets `prepare` fill or verify it, and begins the new cluster with it.
+absl::Status FoundOnState(const Config& config, const MetaDirectory& meta,
+                          absl::FunctionRef<absl::Status(storage::StateDirectory*)> prepare,
+                          node::Founding* founding) {
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
+                       OpenState(config, meta));
+  JFS_RETURN_IF_ERROR(prepare(state.get()));
+  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
+                       node::ReadAppliedRow(*state->store()));
+  JFS_ASSIGN_OR_RETURN(*founding, Found(config, meta, row));
+  return absl::OkStatus();
+}
+
 absl::StatusOr<node::Founding> FillEmptyDisk(
     const Config& config, absl::FunctionRef<absl::Status(storage::StateDirectory*)> fill) {
   JFS_RETURN_IF_ERROR(CheckBackend(config));
@@ -220,20 +220,25 @@ absl::StatusOr<node::Founding> FillEmptyDisk(
   JFS_ASSIGN_OR_RETURN(
       const std::unique_ptr<MetaDirectory> meta,
       MetaDirectory::Open(config.meta_dir, config.self, MetaDirectory::Use::kRestore));
-  JFS_ASSIGN_OR_RETURN(const bool used, IsUsed(*meta));
-  if (used && !meta->restoring()) {
-    return absl::FailedPreconditionError(
-        Concat(config.meta_dir, " is not empty. 'nameraft master reset' sets its content aside"));
-  }
-  JFS_RETURN_IF_ERROR(meta->BeginRestore());
-  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
-                       OpenState(config, *meta));
-  JFS_RETURN_IF_ERROR(fill(state.get()));
-  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
-                       node::ReadAppliedRow(*state->store()));
-  JFS_ASSIGN_OR_RETURN(node::Founding founding, Found(config, *meta, row));
-  JFS_RETURN_IF_ERROR(meta->EndRestore());
+  node::Founding founding;
+  JFS_RETURN_IF_ERROR(meta->Restore([&] { return FoundOnState(config, *meta, fill, &founding); }));
   return founding;
+}
+
+absl::Status VerifyRescued(const MetaDirectory& meta, storage::StateDirectory* state) {
+  constexpr char kElsewhere[] =
+      ". Use the disk of another master, a backup (--restore), or the mirror";
+  if (!state->corruption().ok()) {
+    return absl::DataLossError(Concat(MessageOf(state->corruption()), kElsewhere));
+  }
+  spdlog::info(Concat("verifying the state in ", meta.state_path()));
+  const absl::StatusOr<storage::StateDirectory::Checkpoint> whole =
+      state->TakeCheckpoint(kCheckpoint);
+  if (!whole.ok()) {
+    return absl::Status(whole.status().code(), Concat(MessageOf(whole.status()), kElsewhere));
+  }
+  JFS_RETURN_IF_ERROR(state->DropCheckpoint(kCheckpoint));
+  return Describe(state->store());
 }
 
 }  // namespace
@@ -259,33 +264,13 @@ absl::Status Rescue(const Config& config) {
   JFS_RETURN_IF_ERROR(CheckUser(config));
   JFS_ASSIGN_OR_RETURN(const std::unique_ptr<MetaDirectory> meta,
                        MetaDirectory::Open(config.meta_dir, config.self));
-  JFS_ASSIGN_OR_RETURN(const bool used, IsUsed(*meta));
-  if (!used) {
-    return absl::FailedPreconditionError(Concat(config.meta_dir, " is empty"));
-  }
-  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
-                       OpenState(config, *meta));
-  constexpr char kElsewhere[] =
-      ". Use the disk of another master, a backup (--restore), or the mirror";
-  if (!state->corruption().ok()) {
-    return absl::DataLossError(Concat(MessageOf(state->corruption()), kElsewhere));
-  }
-  spdlog::info(Concat("verifying the state in ", meta->state_path()));
-  const absl::StatusOr<storage::StateDirectory::Checkpoint> whole =
-      state->TakeCheckpoint(kCheckpoint);
-  if (!whole.ok()) {
-    return absl::Status(whole.status().code(), Concat(MessageOf(whole.status()), kElsewhere));
-  }
-  JFS_RETURN_IF_ERROR(state->DropCheckpoint(kCheckpoint));
-  JFS_RETURN_IF_ERROR(Describe(state->store()));
-  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
-                       node::ReadAppliedRow(*state->store()));
-  JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));
-  JFS_ASSIGN_OR_RETURN(const NodeId kept, MetaDirectory::ReadNumber(config.meta_dir));
-  if (kept != NodeId{}) JFS_RETURN_IF_ERROR(meta->KeepNumber(config.place));
-  // The disk is prepared already. At worst, the other masters admit it again after its next start.
-  const absl::Status accepted = meta->AcceptPlace();
-  if (!accepted.ok()) spdlog::warn(MessageOf(accepted));
+  JFS_ASSIGN_OR_RETURN(const NodeId kept, meta->ReadNumber());
+  const auto verify = [&](storage::StateDirectory* state) { return VerifyRescued(*meta, state); };
+  node::Founding founding;
+  JFS_RETURN_IF_ERROR(
+      meta->Rescue(config.place, [&] { return FoundOnState(config, *meta, verify, &founding); }));
+  if (meta->copied())
+    spdlog::warn("the disk still counts as a copy, until the other masters admit it");
   // One master alone has had everything, unless its cluster had others.
   Conclude(config, founding,
            config.masters.size() == 1 && kept == NodeId{}
@@ -334,8 +319,8 @@ absl::Status RestoreLoaded(const Config& config,
 
 absl::StatusOr<std::string> SetDiskAside(const Config& config) {
   JFS_RETURN_IF_ERROR(CheckUser(config));
-  return MetaDirectory::SetAside(
-      config.meta_dir, absl::FormatTime("%Y%m%dT%H%M%E3SZ", absl::Now(), absl::UTCTimeZone()));
+  return MetaDirectory(config.meta_dir)
+      .SetAside(absl::FormatTime("%Y%m%dT%H%M%E3SZ", absl::Now(), absl::UTCTimeZone()));
 }
 
 }  // namespace jfs::master
