@@ -64,6 +64,13 @@ void BlockStore::Record(const std::string& name, const std::string* bytes) {
   }
 }
 
+void BlockStore::FlipBit(const std::string& name, size_t offset) {
+  std::string& bytes = objects_.at(name);
+  bytes[offset] ^= 1;
+  if (bucket_ != nullptr) bucket_->bucket.objects.at("/" + name) = bytes;
+  if (files_ != nullptr) files_->Find(name)->bytes = files_->Find(name)->durable = bytes;
+}
+
 void BlockStore::Put(DecisionKey who, std::string name, std::string bytes, Done done) {
   Request(
       who, [this, name = std::move(name), bytes = std::move(bytes)] { Record(name, &bytes); },

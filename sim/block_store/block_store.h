@@ -76,6 +76,9 @@ class BlockStore {
   // An operator moves all objects to another s3:// address, or to the directory of that name.
   void MoveTo(const std::string& uri);
 
+  // Flips a bit of a stored object, until the next such call.
+  void FlipBit(const std::string& name, size_t offset);
+
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
   // Returns the first object whose name ends so, or null.

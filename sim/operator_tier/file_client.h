@@ -22,6 +22,10 @@ struct Staging {
   Micros since = {};
   bool given_up = false;  // a backup or a drill has no claim on them
 
+  bool AnyDamaged() const {
+    return std::ranges::any_of(servers,
+                               [this](const DataServer* one) { return one->DamagedSince(since); });
+  }
   // Nothing else excuses the loss of a synced byte.
   bool MayBeLost() const {
     if (given_up) return true;

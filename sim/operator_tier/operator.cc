@@ -31,9 +31,10 @@ constexpr Duration kProcedureTime = 70 * kSecond;
 constexpr struct {
   const char* name;
   std::unique_ptr<Actor> (*make)();
-} kFeatures[] = {{"schedules", &MakeScheduleActor}, {"trash", &MakeTrashActor},
-                 {"inotify", &MakeWatchActor},      {"quotas", &MakeQuotaActor},
-                 {"cycles", &MakeCycleActor},       {"floods", &MakeFloodActor}};
+} kFeatures[] = {{"schedules", &MakeScheduleActor},   {"trash", &MakeTrashActor},
+                 {"inotify", &MakeWatchActor},        {"quotas", &MakeQuotaActor},
+                 {"cycles", &MakeCycleActor},         {"floods", &MakeFloodActor},
+                 {"corruption", &MakeCorruptionActor}};
 
 class Operator {
  public:
@@ -236,7 +237,12 @@ void Operator::RunActor(uint64_t feature, uint64_t number) {
   Dice dice(world_, DecisionKey::Of(6005, feature, number));
   world_->Trace("cli", Concat("uses ", name), Timeline::Kind::kCall);
   faults_.SetProcedure(name);
-  actor->Act({*production_, rack_->site(), faults_}, &dice);
+  // Most turns are short, so they are repeated for a while to meet the faults.
+  const Micros until = world_->now() + 3 * kSecond;
+  for (; true; Sleep(kSecond / 4)) {
+    actor->Act({*production_, rack_->site(), faults_}, &dice);
+    if (!faults_.active() || world_->now() >= until) break;
+  }
   faults_.SetProcedure("work");
 }
 

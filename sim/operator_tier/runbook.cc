@@ -12,6 +12,7 @@
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
 #include "sim/operator_tier/inject_faults.h"
+#include "sim/operator_tier/meta_directory_drill.h"
 #include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/violation.h"
 
@@ -134,11 +135,13 @@ Deployment* Runbook::CopyMasters(const Deployment& original) {
 }
 
 Rack* Runbook::AddRack(Deployment* masters) {
+  const bool scrubs = Dice(world_, DecisionKey::Of(5003)).Percent(30);
   const blocks::DataNodeOptions options{.packet_timeout = 24 * 3600 * kSecond,
                                         .refresh_interval = 2 * kSecond,
                                         .gc_interval = 2 * kSecond,
                                         .cleanup_interval = 3 * kSecond,
-                                        .scrub_bytes_per_second = 0,
+                                        .scrub_bytes_per_second = scrubs ? 1u << 20 : 0,
+                                        .scrub_period = 40 * kSecond,
                                         .orphan_interval = dice_->Percent(30) ? 20 * kSecond : 0,
                                         .deletes_orphans = true,
                                         .most_orphans_percent = 100,
@@ -245,6 +248,7 @@ kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
 
 Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror) {
   Deployment* const masters = AddMasters();
+  DrillMetaDirectory(world_, Dice(world_, DecisionKey::Of(5002, world_->now().value)));
   kv::MemoryStore state(backup);
   const uint64_t age = world_->Between(Stream::kNemesis, DecisionKey::Of(5001, deployments_.size()),
                                        0, std::size(kOldVersions));
@@ -270,6 +274,7 @@ void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
   for (const auto& master : masters->masters()) {
     if (master.get() != survivor) master->LoseDisks(DisksLost::kBoth);
   }
+  DrillMetaDirectory(world_, Dice(world_, DecisionKey::Of(5002, world_->now().value)));
   survivor->Rescue();
   Restart(masters, mirror);
   AwaitReady(masters);

@@ -217,8 +217,10 @@ absl::Status Users::Retry(absl::FunctionRef<absl::Status()> call) const {
 
 absl::Status Users::RetryWrite(const std::string& path,
                                absl::FunctionRef<absl::Status()> call) const {
-  // A pipeline may have broken long ago, while it was idle.
-  const bool suspect = client_->Writes(path) && faults_->Excuses(client_->LastAcknowledged(path));
+  // A pipeline may have broken long ago, while it was idle. Corruption shows only at its end.
+  const bool suspect =
+      client_->Writes(path) &&
+      (faults_->Excuses(client_->LastAcknowledged(path)) || client_->StagingOf(path).AnyDamaged());
   return suspect && call().ok() ? absl::OkStatus() : Retry(call);
 }
 

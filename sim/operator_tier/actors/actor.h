@@ -53,6 +53,8 @@ std::unique_ptr<Actor> MakeQuotaActor();
 std::unique_ptr<Actor> MakeCycleActor();
 // Floods the retry cache as a user without permissions, which must stop only that user's new calls.
 std::unique_ptr<Actor> MakeFloodActor();
+// Corrupts an object, which the scrub or a reader must report, and later repairs it.
+std::unique_ptr<Actor> MakeCorruptionActor();
 
 }  // namespace jfs::sim
 
