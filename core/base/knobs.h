@@ -15,7 +15,6 @@ namespace jfs {
 // X(name, what it limits, value, unit)
 #define JFS_KNOBS(X)                                                         \
   X(kRecoveriesPerPage, "block recoveries in a page", 1'000, 1)              \
-  X(kSweptPairs, "cache locations swept at once", 50'000, 1)                 \
   X(kLargeExtentBytes, "bytes of an unmerged extent", 4 << 20, 512)          \
   X(kManyExtents, "extents before all merge", 32, 1)                         \
   X(kCacheBulkBytes, "bytes of a bulk cache write", 1 << 20, 512)            \
@@ -37,11 +36,11 @@ namespace jfs {
   X(kCopyBufferBytes, "bytes copied to a directory at once", 256 << 10, 256) \
   X(kOverlapBytes, "bytes for an overlapped sync", 1 << 20, 1)               \
   X(kLogMergeBytes, "bytes of merged log writes", 1 << 20, 256)              \
-  X(kLogReadBytes, "bytes of a log read", 1 << 20, 1024)                     \
+  X(kLogReadBytes, "bytes of a log read", 1 << 20, 64)                       \
   X(kSweptNames, "mirror objects swept at once", 1'000, 1)                   \
   X(kRowsClearedAtOnce, "rows cleared at once", 5'000, 8)                    \
   X(kMaxUnmirrored, "unmirrored changes on low disks", 10'000, 8)            \
-  X(kEdekEffort, "rows searched for old EDEKs", 4'096, 4)                    \
+  X(kEdekEffort, "rows searched for old EDEKs", 4'096, 1)                    \
   X(kEventRowBytes, "bytes of an event row", 64 << 10, 32)                   \
   X(kEventPageBytes, "bytes of a page of events", 1 << 20, 256)              \
   X(kEventRowsAhead, "event rows read ahead", 64, 1)                         \

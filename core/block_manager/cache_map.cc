@@ -1,8 +1,11 @@
 #include "core/block_manager/cache_map.h"
 
-#include "core/base/knobs.h"
-
 namespace jfs::blocks {
+namespace {
+
+constexpr size_t kSweptPairs = 50'000;
+
+}  // namespace
 
 void CacheMap::Forget(const Series& series) {
   // The present pass may be beyond some of its pairs.
@@ -48,7 +51,7 @@ void CacheMap::Sweep(absl::FunctionRef<bool(const std::string&)> exists) {
   }
   if (passes_due_ == 0) return;
   auto at = cached_.lower_bound(cursor_);
-  for (size_t i = 0; !Reaches(Knob::kSweptPairs, i) && at != cached_.end(); ++i) {
+  for (size_t i = 0; i < kSweptPairs && at != cached_.end(); ++i) {
     at = by_series_.contains(at->second) ? std::next(at) : cached_.erase(at);
   }
   cursor_ = at == cached_.end() ? Cached() : *at;

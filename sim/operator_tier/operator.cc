@@ -408,6 +408,10 @@ void Operator::ReplaceDataServers() {
 void Operator::BackUp() {
   const Micros until = world_->now() + Runbook::kBackupHold;
   promises_.all().push_back({users_.files(), until, book_.BackUp(production_)});
+  // Holds that end sooner must not take this one with them when they are merged.
+  for (uint64_t left = slips_.Between(0, 9); left > 0; --left)
+    (void)production_->Do(
+        ns::HoldObjects{until.value + left, production_->state().position().packed, 20'000});
 }
 
 void Operator::Restore() {
