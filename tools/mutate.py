@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""Measures how many generated mistakes the simulator notices.
+
+Draws mutants from the code that deletes, acknowledges or grants authority, and builds all of them
+into one simulator, in a copy of the last commit. Run it again with the same directory to resume.
+docs/internals/simulator/generated-mutants.md explains the results.
+"""
+
+import argparse
+import collections
+import concurrent.futures
+import json
+import os
+import pathlib
+import random
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+
+import mutations
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+BAZEL = shlex.split(os.environ.get("BAZEL", "bazel"))
+SOURCES = {
+    "core/block_manager": "block_recovery",
+    "core/blocks": "authority open_block ownership",
+    "core/data_node/maintenance": "drainer garbage_collector orphan_cleaner orphan_search replica_cleaner replica_recovery",
+    "core/data_node/pipeline": "block_receiver block_salvage",
+    "core/data_node/store": "volumes",
+    "core/mirror": "fence_acquirer take_over",
+    "core/mirror/bucket": "retention sweeper",
+    "core/node/raft": "rollback_guard",
+    "core/ns/operations": "dead_objects storage_calls used_objects",
+    "core/ns/tree": "retired_objects",
+    "core/raft": "durability",
+}
+# The batches of one round of the sample: arguments, and seeds for about half a CPU second.
+ROUND = [("--tier pipeline", 150), ("--tier operator", 1), ("--tier slots", 40), ("--tier operator", 1), ("", 1),
+         ("--tier operator", 1), ("--tier namespace", 4), ("--tier pipeline", 150), ("--tier operator", 1),
+         ("--tier mirror", 40), ("--tier operator", 1), ("--tier retention", 1), ("--tier journal", 20), ("raft", 300)]
+# A mutant that makes one batch take this long counts as killed.
+HANG_CPU_SECONDS = 30
+# Without JFS_MUTANT, no mutant strikes, and each process prints those that would have.
+RUNTIME = """
+#include <cstdio>
+#include <cstdlib>
+bool JfsMutant(int number) {
+  static const int active = std::getenv("JFS_MUTANT") ? std::atoi(std::getenv("JFS_MUTANT")) : -1;
+  static bool reached[COUNT];
+  if (active < 0 && !reached[number]) std::fprintf(stderr, "\\nreached mutant %d\\n", number);
+  reached[number] = true;
+  return number == active;
+}
+"""
+
+
+class Trial:
+    """One draw of mutants. Its directory has a file for the result of each finished step."""
+
+    def __init__(self, options):
+        self.options = options
+        self.directory = options.dir.resolve()
+        (self.directory / "results").mkdir(parents=True, exist_ok=True)
+
+    def once(self, name, work):
+        file = self.directory / "results" / name
+        if not file.exists():
+            file.with_suffix(".new").write_text(json.dumps(work()))
+            file.with_suffix(".new").rename(file)
+        return json.loads(file.read_text())
+
+    def build(self):
+        """Returns a description of each mutant."""
+        tree = self.directory / "tree"
+        tree.mkdir(exist_ok=True)
+        archive = subprocess.run(["git", "archive", "HEAD"], cwd=ROOT, check=True, stdout=subprocess.PIPE).stdout
+        subprocess.run(["tar", "x"], input=archive, cwd=tree, check=True)
+        paths = [f"{folder}/{name}.cc" for folder, names in SOURCES.items() for name in names.split()]
+        texts = {path: (tree / path).read_text() for path in paths}
+        sites = [(path, site) for path in paths for site in mutations.find_sites(texts[path])]
+        drawn = random.Random(self.options.draw).sample(sites, min(self.options.count, len(sites)))
+        print(f"building {len(drawn)} of {len(sites)} possible mutants", flush=True)
+        for path, text in texts.items():
+            own = {number: site for number, (place, site) in enumerate(drawn) if place == path}
+            (tree / path).write_text(mutations.rewrite(text, own))
+        with open(tree / "sim/nssim.cc", "a") as main_file:
+            main_file.write(RUNTIME.replace("COUNT", str(len(drawn))))
+        subprocess.run([*BAZEL, "build", "--config=dev", "//sim:nssim"], cwd=tree, check=True)
+        shutil.copy(tree / "bazel-bin/sim/nssim", self.directory)
+        subprocess.run([*BAZEL, "clean", "--expunge"], cwd=tree, check=True)
+        return [describe(path, texts[path], site) for path, site in drawn]
+
+    def run(self, batch, mutant=None):
+        """Returns whether the batch has passed, its output, and its CPU seconds."""
+        command = ["prlimit", f"--cpu={HANG_CPU_SECONDS}", f"--as={8 << 30}", "--core=0", self.directory / "nssim", *batch.split()]
+        with tempfile.TemporaryFile("a+", errors="replace") as output:
+            child = subprocess.Popen(command, stdout=output, stderr=output, start_new_session=True,
+                                     env={} if mutant is None else {"JFS_MUTANT": str(mutant)})
+            _, child.returncode, usage = os.wait4(child.pid, 0)
+            output.seek(0)
+            return child.returncode == 0, output.read(), usage.ru_utime + usage.ru_stime
+
+    def find_reached(self, batch):
+        passed, output, _ = self.run(batch)
+        if not passed:
+            print(f"left out, because it fails without a mutant: nssim {batch}", flush=True)
+            return []
+        return sorted({int(number) for number in re.findall(r"^reached mutant (\d+)$", output, re.MULTILINE)})
+
+    def judge(self, mutant, batches):
+        """Returns the verdict, and its evidence."""
+        spent = 0
+        for batch in batches:
+            passed, output, seconds = self.run(batch, mutant)
+            spent += seconds
+            if spent > self.options.seconds:
+                break
+            if not passed:
+                oracle = re.search(r"FAILED: ([\w-]+)", output)
+                return "killed", f"{spent:.0f} s, {oracle[1] if oracle else 'process'}: nssim {batch}"
+        return "not noticed" if batches else "never reached", f"{spent:.0f} s"
+
+
+def describe(path, text, site):
+    line = text.count("\n", 0, site.start) + 1
+    return f"{path}:{line}: {site.kind}: {' '.join(text[site.start:site.end].split())[:100]}"
+
+
+def list_batches(rounds):
+    last_seed = collections.Counter()
+    for arguments, seeds in ROUND * rounds:
+        yield f"{arguments} --seeds {last_seed[arguments] + 1}..{last_seed[arguments] + seeds}".strip()
+        last_seed[arguments] += seeds
+
+
+def positive(text):
+    if int(text) < 1:
+        raise argparse.ArgumentTypeError("must be at least 1")
+    return int(text)
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--dir", type=pathlib.Path, required=True, help="for the build and the results")
+    for name, default, meaning in [("draw", 1, "another number draws other mutants"),
+                                   ("count", 200, "number of mutants"),
+                                   ("seconds", 60, "CPU time for each mutant"),
+                                   ("rounds", 50, "size of the sample of seeds; a round takes about 5 CPU seconds"),
+                                   ("jobs", 2, "simulators at a time")]:
+        parser.add_argument("--" + name, type=positive, default=default, help=f"{meaning} (default: {default})")
+    return parser.parse_args()
+
+
+def main():
+    # Each result is saved when it is known, so there is nothing to finish.
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    options = parse_options()
+    trial = Trial(options)
+    settings = " ".join(f"--{name} {getattr(options, name)}" for name in ("draw", "count", "seconds", "rounds"))
+    if (earlier := trial.once("settings", lambda: settings)) != settings:
+        sys.exit(f"{options.dir} has a trial with {earlier}. Resume it with these options, or use another directory")
+    mutants = trial.once("mutants", trial.build)
+    batches = list(list_batches(options.rounds))
+
+    def survey(index):
+        if index % 100 == 0:
+            print(f"finding the seeds that reach each mutant: batch {index + 1} of {len(batches)}", flush=True)
+        return trial.once(f"batch{index}", lambda: trial.find_reached(batches[index]))
+
+    def judge(number):
+        own = [batch for batch, numbers in zip(batches, reached) if number in numbers]
+        return trial.once(f"mutant{number}", lambda: trial.judge(number, own))
+
+    verdicts = collections.Counter()
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        reached = list(pool.map(survey, range(len(batches))))
+        for number, (verdict, evidence) in enumerate(pool.map(judge, range(len(mutants)))):
+            print(f"{number:4} {verdict:13} {mutants[number]} ({evidence})", flush=True)
+            verdicts[verdict] += 1
+    print(", ".join(f"{verdicts[name]} {name}" for name in ("killed", "not noticed", "never reached")))
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (OSError, subprocess.CalledProcessError) as error:
+        sys.exit(f"mutate.py: {error}")
