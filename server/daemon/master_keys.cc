@@ -94,7 +94,7 @@ constexpr KeyInfo kMasterRows[] = {
     Alias("namespace.memory", kMemoryKey),
     {"namespace.retry-cache.bytes",
      "256m",
-     "has no effect: the retry cache has no size limit; identical on all masters",
+     "has no effect: the retry cache evicts only by age; identical on all masters",
      {1 << 20, kAnyNumber, kBytesUnit},
      kCompared},
     {"namespace.inotify.bytes",

@@ -25,7 +25,7 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {
     "call-pause",    "data-pause",     "state-error",    "state-slow",
     "ots-slow",      "no-thread",      "ots-denied",     "ots-garbled",
     "store-error",   "store-unfit",    "change-masters", "leader-gone",
-    "small-limit",   "master-absent",  "store-full"};
+    "knob",          "master-absent",  "store-full"};
 
 }  // namespace
 

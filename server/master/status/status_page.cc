@@ -131,7 +131,7 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
         static_cast<double>(retry.rows));
   Gauge(out, "jfs_retry_cache_bytes", "Size of the retry cache.", static_cast<double>(retry.bytes));
   Gauge(out, "jfs_retry_cache_evicted_age_milliseconds",
-        "Always 0: the retry cache has no size limit.", 0);
+        "Always 0: the retry cache evicts only by age.", 0);
 }
 
 // The prefix keeps them apart from Raft's snapshots.
