@@ -22,8 +22,25 @@ void KeyBroker::Attempt(const CallPtr& call) {
                [this, call](const node::ClientReply& reply) { OnReply(call, reply); });
 }
 
+// Otherwise anybody could use up the EDEKs that are meant for an outage of the KMS.
+void KeyBroker::TakeBackUnused(Call* call, const node::ClientReply& reply) {
+  using Outcome = node::ClientReply::Outcome;
+  const uint64_t batch = std::exchange(call->batch, 0);
+  const ns::Code code = reply.reply.code;
+  const bool refused = reply.outcome == Outcome::kReply
+                           ? code != ns::Code::kOk && code != ns::Code::kKeyNeeded
+                           : reply.outcome == Outcome::kBusy || reply.outcome == Outcome::kTooLarge;
+  if (batch == 0 || !refused) return;
+  const ns::NewEdek& edek = *std::get<ns::Create>(call->command.operation).key;
+  const auto pool = pools_.find(edek.key_name);
+  if (pool == pools_.end() || pool->second.batch != batch) return;
+  pool->second.edeks.push_back(edek);
+  Serve(edek.key_name);
+}
+
 void KeyBroker::OnReply(const CallPtr& call, const node::ClientReply& reply) {
   using Outcome = node::ClientReply::Outcome;
+  TakeBackUnused(call.get(), reply);
   if (reply.outcome != Outcome::kReply) return call->done(reply);
   seen_ = std::max(seen_, reply.reply.position);
   if (reply.reply.code != ns::Code::kKeyNeeded) return call->done(reply);
@@ -53,6 +70,7 @@ void KeyBroker::AskFor(const CallPtr& call, const std::string& key) {
            zone->key.suite = response->suite;
            // The key may have been deleted and created again.
            pools_[key].edeks.clear();
+           pools_[key].batch = 0;
          } else {
            auto& start = std::get<ns::ReencryptZone>(call->command.operation);
            start.key_name = key;
@@ -69,6 +87,7 @@ void KeyBroker::Serve(const std::string& key) {
     const CallPtr call = std::move(pool.waiting.front());
     pool.waiting.pop_front();
     std::get<ns::Create>(call->command.operation).key = pool.edeks.back();
+    call->batch = pool.batch;
     if (!options_.bugs.Has(PlantedBug::kM07LastEdekUsedAgain) || pool.edeks.size() > 1)
       pool.edeks.pop_back();
     Attempt(call);
@@ -99,6 +118,7 @@ void KeyBroker::OnEdeks(const std::string& key, uint64_t after,
     if (absl::IsUnavailable(response.status())) return;
     // The key may be gone, and with it every file that got one of these.
     pool.edeks.clear();
+    pool.batch = 0;
     for (const CallPtr& call : std::exchange(pool.waiting, {})) Fail(call, problem);
     return;
   }
@@ -106,6 +126,7 @@ void KeyBroker::OnEdeks(const std::string& key, uint64_t after,
     events_.push_back({Event::Severity::kInfo, Concat("the KMS serves key ", key, " again")});
   pool.edeks.clear();
   for (ns::Edek& edek : response->edeks) pool.edeks.push_back({key, std::move(edek), after});
+  pool.batch = ++batches_;
   pool.fetched = pool.edeks.size();
   Serve(key);
 }

@@ -20,7 +20,8 @@ namespace jfs::zones {
 
 // Adds to a leader's commands what they need from the KMS. The namespace says so with kKeyNeeded;
 // the broker then holds the command, asks, and submits it again. It keeps a pool of EDEKs for each
-// key, so creates rarely wait. An EDEK goes into one attempt, whatever the outcome.
+// key, so creates rarely wait. An EDEK returns to its pool only if its create was certainly
+// refused.
 //
 // A pure state machine, for one thread. It must outlive the callbacks that it passes on.
 class KeyBroker {
@@ -59,11 +60,13 @@ class KeyBroker {
     Submit submit;
     Done done;
     uint64_t deadline = 0;
+    uint64_t batch = 0;  // of the EDEK in this attempt; 0: none
   };
   using CallPtr = std::shared_ptr<Call>;
   struct Pool {
     std::vector<ns::NewEdek> edeks;
     std::list<CallPtr> waiting;
+    uint64_t batch = 0;  // identifies the response that `edeks` are from; 0 once they are void
     size_t fetched = 0;  // by the last request; a KMS may send fewer than it is asked for
     bool fetching = false;
     uint64_t asked = 0, used = 0;  // by now_
@@ -72,6 +75,7 @@ class KeyBroker {
 
   void Attempt(const CallPtr& call);
   void OnReply(const CallPtr& call, const node::ClientReply& reply);
+  void TakeBackUnused(Call* call, const node::ClientReply& reply);
   // For the two calls of administrators, which get a fresh answer or fail at once.
   void AskFor(const CallPtr& call, const std::string& key);
   // Hands EDEKs to waiting creates, and refills the pool.
@@ -84,7 +88,8 @@ class KeyBroker {
   const Kms kms_;
   std::map<std::string, Pool> pools_;  // by the name of the key
   uint64_t now_ = 0;                   // in ticks
-  ns::Position seen_;                  // the latest in a reply
+  uint64_t batches_ = 0;
+  ns::Position seen_;  // the latest in a reply
   std::vector<Event> events_;
 };
 

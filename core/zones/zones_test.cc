@@ -48,9 +48,9 @@ class ZonesTest : public testing::Test {
   void Settle() {
     for (; !later_.empty(); later_.pop_front()) later_.front()();
   }
-  void Run(ns::Operation operation) {
+  void Run(ns::Operation operation, const std::string& likely_key = "") {
     broker_.Run(
-        {.operation = std::move(operation)}, "",
+        {.operation = std::move(operation)}, likely_key,
         [this](const ns::Command& command, auto done) { Submit(command.operation, done); },
         [this](const node::ClientReply& reply) { codes_.push_back(reply.reply.code); });
     Settle();
@@ -92,6 +92,16 @@ TEST_F(ZonesTest, ACreateWaitsForTheKmsUntilTheTimeout) {
   Pass(1);
   EXPECT_THAT(codes_, ElementsAre(Code::kOk, Code::kKmsFailed, Code::kOk));
   EXPECT_EQ(world_.Tree(), "/outside /z/ /z/b");
+}
+
+TEST_F(ZonesTest, RefusedCreatesDoNotUseUpThePool) {
+  Create("/z/a");
+  kms_status_ = absl::UnavailableError("down");
+  for (uint32_t i = 0; i < KeyBroker::Options().pool_size; ++i)
+    Run(ns::Create{.path = "/z/a/below-a-file", .client_name = "w"}, "k");
+  Create("/z/b");
+  ASSERT_EQ(world_.Tree(), "/z/ /z/a /z/b");
+  EXPECT_NE(InfoOf("/z/a"), InfoOf("/z/b"));
 }
 
 TEST_F(ZonesTest, ThePoolFollowsARollOutlastsAnOutageAndEndsWithItsKey) {
