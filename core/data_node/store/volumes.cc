@@ -313,6 +313,14 @@ absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
   if (!CheckCluster(list).ok() || !master_state.acts()) return Rank::kOther;
   Rank rank = Rank::kGuest;
   const MonitorLock refreshing(*refreshing_);
+  // A server has no volume to ask as long as it calls a cluster from before a move of the store.
+  const auto is_configured = [this](const ns::VolumeInfo& info) {
+    return std::ranges::any_of(stores_, [&](const StoreConfig& config) {
+      return config.store != nullptr ? config.store->IsAt(info.uri) : config.uri == info.uri;
+    });
+  };
+  if (all().empty() && !list.volumes.empty() && std::ranges::none_of(list.volumes, is_configured))
+    return Rank::kOther;
   for (Volume* const volume : all()) {
     // The cluster may have moved on to a copy of this store, with later markers.
     const auto info = std::ranges::find(list.volumes, volume->id(), &ns::VolumeInfo::id);
