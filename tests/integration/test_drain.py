@@ -71,6 +71,39 @@ def test_three_servers_are_restarted_and_replaced_under_writers(check, work, clu
             restart(cluster, turn % 3 + 1, replace=turn >= 3)
 
 
+@pytest.mark.parametrize("end", ["close /wal", "die /"])
+def test_going_back_to_before_a_forced_recovery(check, cluster, tell, end):
+    cluster.start("namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1, flags=["--mirror-dir"])
+    stored, lost, later = (os.urandom(700).hex() for _ in range(3))
+
+    def recover_lease():
+        tell("recover /wal")
+        wait_for("the recovery of the lease", lambda: tell("closed /wal") == "true")
+
+    for command in "create /wal", f"sync /wal {stored}", "close /wal", "append /wal", f"sync /wal {lost}", "die /":
+        tell(command)
+    cluster.wait_for_synced(120)
+    position = cluster.leader()["position"]
+    cluster("kill-data", 1)
+    for replica in list((cluster.directory / "data-1").rglob("*.data")):
+        replica.unlink()
+        replica.with_suffix(".sums").unlink()
+    cluster("start")
+    recover_lease()
+    for command in "append /wal", f"sync /wal {later}", end:
+        tell(command)
+    assert tell("read /wal") == stored + later
+
+    cluster("kill-all")
+    run(cluster.bin / "jindo", "master", "reset", "--force", "--conf", cluster.conf).must()
+    cluster("change", "namespace.backend.rocksdb.recovery.mode=true", f"namespace.mirror.recover-at={position}")
+    cluster.recover(120)
+    cluster.end_recovery()
+    recover_lease()
+    check.that("no later bytes take the place of the lost ones", tell("read /wal") == stored)
+    check.prints("fsck names the file", "closed by a forced recovery", cluster.fs("-fsck", "/").text)
+
+
 def test_the_block_of_a_dead_writer_outlives_all_servers(check, cluster, tell):
     cluster.start(masters=1, data_servers=3)
     synced = os.urandom(3000).hex()

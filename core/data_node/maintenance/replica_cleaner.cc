@@ -47,10 +47,12 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   const bool quarantines = disposal.action == Action::kQuarantine;
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
     const absl::Status preserved = PreserveReplica(context, master_state, claim);
-    // The upload has exposed corruption, which must not fail the writer that needs the room.
-    if (absl::IsDataLoss(preserved) && claim->header()->bytes < block->bytes)
+    const bool corrupt = absl::IsDataLoss(preserved) && claim->header()->bytes < block->bytes;
+    if (corrupt && !quarantines)
       return DisposeOfReplica(context, master_state, known, needs_room, claim);
-    JFS_RETURN_IF_ERROR(preserved);
+    // What a forced recovery has missed is promised only in lost+found, so it must fail no writer.
+    const bool optional = quarantines && needs_room && master_state.Owns(block->generation_stamp);
+    if (!corrupt && !optional) JFS_RETURN_IF_ERROR(preserved);
     // The object has added its footer to the file, and may share it.
     if (quarantines) JFS_RETURN_IF_ERROR(claim->Continue(*block));
   }

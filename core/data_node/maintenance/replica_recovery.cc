@@ -144,6 +144,10 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
     report.state = knows ? ReportState::kComplete : ReportState::kUnknown;
     return report;
   }
+  JFS_ASSIGN_OR_RETURN(const bool behind_cut,
+                       IsBehindCut(context_, state, header->generation_stamp));
+  report.state = ReportState::kUnknown;
+  if (behind_cut) return report;
   const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
   // Other errors can pass.
   if (!absl::IsDataLoss(replica.status())) JFS_RETURN_IF_ERROR(replica.status());

@@ -38,15 +38,22 @@ absl::StatusOr<Footer> ReadListedFooter(Volume* volume, const std::string& name,
 }
 
 struct BlockListing {
-  std::vector<Footer> footers;
-  std::vector<uint64_t> cuts;  // the generation stamps of cut markers
+  std::vector<std::pair<std::string, uint64_t>> objects;  // names and sizes
+  std::vector<uint64_t> cuts;                             // the generation stamps of cut markers
+
+  // Returns the last generation stamp that continues the bytes which were written under this one.
+  uint64_t FindCutAfter(uint64_t stamp) const {
+    uint64_t first = UINT64_MAX;
+    for (const uint64_t cut : cuts) {
+      if (FollowsInSameCluster(cut, stamp)) first = std::min(first, cut);
+    }
+    return first;
+  }
 };
 
 // Returns all that the store has of a block, except the extents of `known`.
-absl::StatusOr<BlockListing> ListBlock(Env* env, Volume* volume, ns::BlockId block,
-                                       const ns::Object& known) {
+absl::StatusOr<BlockListing> ListBlock(Volume* volume, ns::BlockId block, const ns::Object& known) {
   const std::string any = volume->NameOf({block, 0});
-  std::vector<std::pair<std::string, uint64_t>> listed;
   BlockListing listing;
   JFS_RETURN_IF_ERROR(volume->store().List(
       any.substr(0, any.rfind('_') + 1), [&](const std::string& name, uint64_t bytes) {
@@ -55,8 +62,15 @@ absl::StatusOr<BlockListing> ListBlock(Env* env, Volume* volume, ns::BlockId blo
             volume->id(), name.substr(0, name.size() - (is_cut ? kCutSuffix.size() : 0)));
         if (!id.has_value()) return;
         if (is_cut) return listing.cuts.push_back(id->stamp);
-        if (!known.HasExtent(id->stamp) && bytes > kFooterBytes) listed.emplace_back(name, bytes);
+        if (!known.HasExtent(id->stamp) && bytes > kFooterBytes)
+          listing.objects.emplace_back(name, bytes);
       }));
+  return listing;
+}
+
+absl::StatusOr<std::vector<Footer>> ReadFooters(Env* env, Volume* volume,
+                                                const BlockListing& listing) {
+  const auto& listed = listing.objects;
   std::vector<absl::StatusOr<Footer>> results(listed.size());
   TaskGroup readers(env);
   // Under retention, a block has an object for each recent append.
@@ -69,12 +83,13 @@ absl::StatusOr<BlockListing> ListBlock(Env* env, Volume* volume, ns::BlockId blo
     });
   }
   readers.Join();
+  std::vector<Footer> footers;
   for (const absl::StatusOr<Footer>& result : results) {
     if (absl::IsNotFound(result.status())) continue;
     JFS_RETURN_IF_ERROR(result.status());
-    listing.footers.push_back(*result);
+    footers.push_back(*result);
   }
-  return listing;
+  return footers;
 }
 
 // The contents that a block has had at some time.
@@ -99,14 +114,13 @@ class Salvage {
 
   absl::StatusOr<std::optional<ns::Object>> Run(const SalvageOptions& options) {
     JFS_ASSIGN_OR_RETURN(const BlockListing listing,
-                         ListBlock(context_.env, volume_, state_.block.id, state_.block.object));
-    uint64_t last_stamp = options.last_stamp;
-    for (const uint64_t cut : listing.cuts) {
-      if (!present_ && FollowsInSameCluster(cut, state_.block.generation_stamp))
-        last_stamp = std::min(last_stamp, cut);
-    }
-    for (const BlockVersion& version : ListVersions(listing.footers)) {
-      if (version.generation_stamp > last_stamp) break;
+                         ListBlock(volume_, state_.block.id, state_.block.object));
+    JFS_ASSIGN_OR_RETURN(const std::vector<Footer> footers,
+                         ReadFooters(context_.env, volume_, listing));
+    const uint64_t cut =
+        present_ ? UINT64_MAX : listing.FindCutAfter(state_.block.generation_stamp);
+    for (const BlockVersion& version : ListVersions(footers)) {
+      if (version.generation_stamp > std::min(cut, options.last_stamp)) break;
       JFS_ASSIGN_OR_RETURN(const bool goes_on, Consider(version));
       if (!goes_on) break;
     }
@@ -219,8 +233,8 @@ absl::StatusOr<ns::Object> FindPrefix(Env* env, Volume* volume, const OpenBlock&
                                       const ns::Object& known) {
   JFS_ASSIGN_OR_RETURN(const bool is_known, EndsPrefix(volume, replica.id, known, replica.prefix));
   if (is_known) return known;
-  JFS_ASSIGN_OR_RETURN(BlockListing listing, ListBlock(env, volume, replica.id, {}));
-  std::vector<Footer>& footers = listing.footers;
+  JFS_ASSIGN_OR_RETURN(const BlockListing listing, ListBlock(volume, replica.id, {}));
+  JFS_ASSIGN_OR_RETURN(std::vector<Footer> footers, ReadFooters(env, volume, listing));
   // The fewest extents are best.
   std::ranges::sort(footers, {},
                     [](const Footer& one) { return std::pair(one.prefix.bytes, one.id); });
@@ -263,6 +277,16 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const SalvageOptions& options) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Of(state.ns));
   return Salvage(context, volume, state, replica).Run(options);
+}
+
+absl::StatusOr<bool> IsBehindCut(const Context& context, const ns::BlockState& state,
+                                 uint64_t replica_stamp) {
+  const uint64_t stamp = state.block.generation_stamp;
+  if (replica_stamp == stamp || context.masters->last_master_state().Owns(replica_stamp))
+    return false;
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Of(state.ns));
+  JFS_ASSIGN_OR_RETURN(const BlockListing listing, ListBlock(volume, state.block.id, {}));
+  return replica_stamp > listing.FindCutAfter(stamp);
 }
 
 absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,

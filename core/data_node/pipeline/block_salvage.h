@@ -31,6 +31,11 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const std::optional<Replica>& replica,
                                                        const SalvageOptions& options);
 
+// Returns whether a replica is that of an append after a forced recovery which `state` does not
+// know.
+absl::StatusOr<bool> IsBehindCut(const Context& context, const ns::BlockState& state,
+                                 uint64_t replica_stamp);
+
 // Puts a copy of the claim's replica into lost+found. It begins with the first byte of the block if
 // the store still has its prefix. `known` is what the masters say. REQUIRES: Claim::files().
 absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,
