@@ -42,6 +42,14 @@ std::optional<Probe> ProbeOf(blocks::Event event) {
   return std::nullopt;
 }
 
+// Unlike a user, it does not retry until the faults are over.
+absl::StatusOr<MasterGroup::Answer> AskOnce(const Site& site, const ns::Query& query) {
+  const auto plan = [&](auto&) { return MasterGroup::Plan(query); };
+  if (site.network == nullptr) return site.masters->Ask(plan);
+  net::MasterSelector selector({.addresses = site.network->addresses()}, /*seed=*/1);
+  return site.network->Ask(&selector, plan, 4 * kSecond);
+}
+
 }  // namespace
 
 // The server's end of a connection that has brought an operation.
@@ -138,7 +146,7 @@ DataServer::DataServer(Site* site, uint64_t number)
     Trouble(0);
     Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
     if (block == 0) return;
-    Damage(0);
+    lost_data_at_ = Now();
     site_->oracle->OnCorruption(id_, block);
   };
   for (uint64_t i = 0; i < (number % 3 == 1 ? 2 : 1); ++i) {
@@ -300,7 +308,7 @@ void DataServer::Crash(Loss loss, Duration down) {
   if (loss != Loss::kNothing) cache_disk_.CutPower();
   if (loss == Loss::kDisk) {
     site_->probes->Hit(Probe::kServerDisksLost);
-    Damage(0);
+    lost_data_at_ = Now();
     site_->oracle->OnCorruption(id_, 0);
     std::ranges::for_each(disks_, &StagingDisk::Empty);
     // With an empty disk, it would rightly join the other cluster.
@@ -310,7 +318,7 @@ void DataServer::Crash(Loss loss, Duration down) {
 }
 
 void DataServer::Vanish(Loss loss, Duration down) {
-  Damage(down);
+  absent_until_ = std::max(absent_until_, Now() + down);
   Crash(loss, down);
 }
 
@@ -346,8 +354,7 @@ bool DataServer::Drain(bool drains, Duration timeout) {
   Trace(drains ? "is drained" : "is put into service");
   const auto wanted = drains ? blocks::AdminState::kDrained : blocks::AdminState::kInService;
   for (const Micros end = Now() + timeout; Now() < end; Sleep(kSecond)) {
-    const auto answer =
-        site_->masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+    const auto answer = AskOnce(*site_, ns::GetSafeMode{});
     if (!answer.ok()) continue;
     const auto server = answer->manager->Drain(id_, drains, Now());
     if (server.ok() && (*server)->admin_state == wanted) return true;

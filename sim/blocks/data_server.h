@@ -95,8 +95,10 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   const std::string& id() const { return id_; }
   // Returns whether a fault has struck this server or its connections since then.
   bool TroubledSince(Micros time) const { return troubled_until_ >= time; }
-  // Returns whether a fault may have destroyed a replica since then, or hidden it from a recovery.
-  bool DamagedSince(Micros time) const { return damaged_until_ >= time; }
+  // Returns whether a fault may have destroyed a replica since then.
+  bool LostDataSince(Micros time) const { return lost_data_at_ >= time; }
+  // Also true if a block recovery may have gone on without this server.
+  bool DamagedSince(Micros time) const { return LostDataSince(time) || absent_until_ >= time; }
   // Returns whether one process has run since then, and was not told to stop.
   bool RunsSince(Micros time) const { return node_ != nullptr && !leaving_ && started_ <= time; }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
@@ -129,7 +131,6 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   enum class Callee : uint8_t { kDisk, kStore, kPeer, kMasters };
   void MayPause(Callee callee);
   void Trouble(Duration time) { troubled_until_ = std::max(troubled_until_, Now() + time); }
-  void Damage(Duration time) { damaged_until_ = std::max(damaged_until_, Now() + time); }
   void Trace(std::string_view fault);
   MasterGroup* masters() { return Now() < misdirected_until_ ? misdirected_ : site_->masters; }
 
@@ -140,7 +141,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   StagingDisk cache_disk_;
   std::string id_;
   bool halted_ = false, leaving_ = false;
-  Micros started_, troubled_until_, damaged_until_, misdirected_until_, fenced_until_;
+  Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
   MasterGroup* misdirected_ = nullptr;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts
   std::unique_ptr<MasterClient> client_;    // these two need Site::network

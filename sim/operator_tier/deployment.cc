@@ -128,7 +128,7 @@ absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
 
 absl::StatusOr<MasterGroup::Answer> Deployment::AskAs(const ns::Caller& caller,
                                                       const ns::CallId& id, Planner plan) {
-  const ClientCall call{plan, id, 8 * kSecond, /*declares_retries=*/true, caller};
+  const ClientCall call{plan, id, 20 * kSecond, /*declares_retries=*/true, caller};
   net::MasterSelector selector = selector_;
   absl::StatusOr<Answer> answer;
   faults_->Retry([&] {

@@ -47,6 +47,8 @@ class FileClient {
   absl::Status Sync(const std::string& path, const std::string& bytes);
   // Recovers the lease if this client does not write the file.
   absl::Status Close(const std::string& path);
+  // Stops writing a file, and leaves it open.
+  void Abandon(const std::string& path) { streams_.erase(path); }
   absl::Status Truncate(const std::string& path, uint64_t length);
   // Creates an empty `target`, and moves the block of `source` there.
   absl::Status ConcatToNew(const std::string& source, const std::string& target);

@@ -393,14 +393,20 @@ void Operator::Restart() {
 void Operator::LoseDataServers() {
   faults_.Excuse(FaultKind::kDataServerAbsent);
   rack_->LoseServers(&dice_);
-  users_.ResumeAll();
+  const FileRecords cut_short = users_.ResumeAll();
   book_.AwaitSynced(production_);
-  if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) GoBack();
+  if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) {
+    GoBack();
+  } else if (Slips(" and step a clock")) {
+    StepClock();
+  }
+  faults_.SleepUndisturbed(kCleanupTime);
+  for (const auto& [path, file] : cut_short) Promises::CheckQuarantined(path, file);
 }
 
 void Operator::ReplaceDataServers() {
-  users_.ConnectTo(rack_->site());
   if (Slips(" without a drain")) return LoseDataServers();
+  users_.ConnectTo(rack_->site());
   rack_->ReplaceServers();
   book_.AwaitReady(production_);
 }

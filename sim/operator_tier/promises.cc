@@ -59,6 +59,19 @@ bool Promises::IsStoredOrStaged(const std::string& bytes) const {
   return true;
 }
 
+void Promises::CheckQuarantined(const std::string& path, const FileRecord& file) {
+  // After a power cut, the last chunk may be in a journal.
+  const std::string last_chunk =
+      file.synced.substr((file.synced.size() - 1) / blocks::kChunkBytes * blocks::kChunkBytes);
+  const auto has_it = [&](const auto& one) {
+    return one.second.find(last_chunk) != std::string::npos;
+  };
+  for (const DataServer* const server : file.staging.servers) {
+    if (!server->LostDataSince(file.staging.since) && std::ranges::none_of(server->Files(), has_it))
+      Violate("lost-and-found", Concat("a late server has dropped synced bytes of ", path));
+  }
+}
+
 void Promises::Check(const std::string* deleted) const {
   for (const WayBack& way : ways_) {
     if (world_->now() >= way.until) continue;

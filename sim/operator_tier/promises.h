@@ -40,6 +40,9 @@ class Promises {
   void Check(const std::string* deleted = nullptr) const;
   // Returns how many of a block's first bytes the store has, in any extents.
   size_t CountStored(const std::string& bytes) const;
+  // For a file that a forced recovery has cut short, once its servers are back. Each must still
+  // have the synced bytes, unless its disk has lost them.
+  static void CheckQuarantined(const std::string& path, const FileRecord& file);
 
  private:
   bool IsStoredOrStaged(const std::string& bytes) const;

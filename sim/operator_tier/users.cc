@@ -186,13 +186,19 @@ void Users::Delete(const std::string& path) {
   files_.erase(path);
 }
 
-void Users::ResumeAll() {
+FileRecords Users::ResumeAll() {
+  FileRecords cut_short;
   for (const auto& [path, file] : FileRecords(files_)) {
     if (!file.open()) continue;
+    // After a way back, the bytes may have left their replicas long ago.
+    const bool staged = client_->Writes(path);
+    client_->Abandon(path);
     Close(path);
+    if (staged && !files_[path].synced.starts_with(file.synced)) cut_short[path] = file;
     Sync(path);
     if (dice_->Percent(70)) Close(path);
   }
+  return cut_short;
 }
 
 void Users::CloseAll() {

@@ -50,8 +50,9 @@ class Users {
   // Writes a file in kFilesRoot that Work leaves alone.
   void Put(const std::string& path);
   void Delete(const std::string& path);
-  // Recovers the lease of each open file, and appends to it.
-  void ResumeAll();
+  // Recovers the lease of each open file, and appends to it. Returns the earlier records of those
+  // that have lost synced bytes.
+  FileRecords ResumeAll();
   void CloseAll();
   void DeleteAll();
 
