@@ -309,6 +309,10 @@ void Operator::OpenFile(FileClient* writer, const std::string& path) const {
 }
 
 void Operator::LoseMasters() {
+  // Nobody reads an idle replica, so its corruption first shows in the recovery.
+  if (world_->faults().Has(FaultKind::kDataDiskRot)) {
+    for (const auto& server : rack_->servers()) server->disk(0).Rot();
+  }
   if (world_->now() < marker_posted_) faults_.SleepUndisturbed(marker_posted_ - world_->now());
   production_->CutPower();
   users_.ConnectTo(rack_->site());
@@ -391,13 +395,18 @@ void Operator::Restart() {
 }
 
 void Operator::LoseDataServers() {
+  // The last block of a log is partly stored.
+  const std::string log = Concat(kFilesRoot, "/log-", world_->now().value);
+  users_.Put(log);
+  users_.Sync(log);
+  WorkAndNoteMoment();
   faults_.Excuse(FaultKind::kDataServerAbsent);
   rack_->LoseServers(&dice_);
   const FileRecords cut_short = users_.ResumeAll();
   book_.AwaitSynced(production_);
   if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) {
     GoBack();
-  } else if (Slips(" and step a clock")) {
+  } else {
     StepClock();
   }
   faults_.SleepUndisturbed(kCleanupTime);

@@ -49,6 +49,8 @@ class Users {
   void Work();
   // Writes a file in kFilesRoot that Work leaves alone.
   void Put(const std::string& path);
+  // The same, but the file stays open.
+  void Sync(const std::string& path);
   void Delete(const std::string& path);
   // Recovers the lease of each open file, and appends to it. Returns the earlier records of those
   // that have lost synced bytes.
@@ -67,7 +69,6 @@ class Users {
   bool AwaitSnapshotsStored();
   // Returns false if there is none with this name.
   bool DeleteSnapshot(const std::string& name);
-  void Sync(const std::string& path);
   // Closes a file after a failed write, and reads what has become of it.
   void ResolveWrite(const std::string& path, const std::string& bytes);
   void Close(const std::string& path);
