@@ -145,9 +145,10 @@ void ZoneChore::CheckCommitted() {
       if (!one.command.caller.address.starts_with(kZoneAddress)) continue;
       const ns::Operation& operation = one.command.operation;
       const auto* const create = std::get_if<ns::Create>(&operation);
-      if (create != nullptr && create->key && !used_ivs_.insert(create->key->edek.iv).second)
+      if (create != nullptr && create->key && used_ivs_.contains(create->key->edek.iv))
         Violate("zones", Concat(create->path, " gets an EDEK that was used before"));
       if (one.reply.code != ns::Code::kOk) continue;
+      if (create != nullptr && create->key) used_ivs_.insert(create->key->edek.iv);
       if (const auto* const start = std::get_if<ns::ReencryptZone>(&operation))
         started_[one.reply.position.packed] = *start;
       if (const auto* const page = std::get_if<ns::ReplaceEdeks>(&operation))
