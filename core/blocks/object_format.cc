@@ -20,6 +20,7 @@ constexpr std::string_view kExtentMagic = "NRX1";
 constexpr uint8_t kCrc32c = 2;  // as HDFS numbers its checksums
 // Such a footer has the writer's checksum type in the first byte of its length.
 constexpr int kLengthBits = 56;
+constexpr std::string_view kCutSuffix = "_cut";
 
 // Reads a hexadecimal number, and removes it from *text.
 uint64_t TakeHex(std::string_view* text) {
@@ -120,6 +121,15 @@ std::optional<ObjectId> ParseObjectName(std::string_view volume_id, std::string_
   // The name of an object is unique. So this checks everything that was skipped above.
   if (ObjectName(volume_id, id) != name) return std::nullopt;
   return id;
+}
+
+std::string CutMarkerName(std::string_view volume_id, const ObjectId& id) {
+  return Concat(ObjectName(volume_id, id), kCutSuffix);
+}
+
+std::optional<ObjectId> ParseCutMarkerName(std::string_view volume_id, std::string_view name) {
+  if (!name.ends_with(kCutSuffix)) return std::nullopt;
+  return ParseObjectName(volume_id, name.substr(0, name.size() - kCutSuffix.size()));
 }
 
 }  // namespace jfs::blocks

@@ -93,6 +93,11 @@ std::string ObjectName(std::string_view volume_id, const ObjectId& id);
 // Returns the id in a name that ObjectName made for this volume, or nothing.
 std::optional<ObjectId> ParseObjectName(std::string_view volume_id, std::string_view name);
 
+// A cut marker says that the bytes which a block has under generation stamps above `id.stamp` need
+// not continue its earlier ones. It is listed with the block's objects.
+std::string CutMarkerName(std::string_view volume_id, const ObjectId& id);
+std::optional<ObjectId> ParseCutMarkerName(std::string_view volume_id, std::string_view name);
+
 }  // namespace jfs::blocks
 
 #endif  // CORE_BLOCKS_OBJECT_FORMAT_H_

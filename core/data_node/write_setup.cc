@@ -118,6 +118,7 @@ class WriteSetup {
     if (plan_.kind == PlanKind::kConfirm || plan_.kind == PlanKind::kSkip) return absl::OkStatus();
     const bool is_new = plan_.kind == PlanKind::kStart || plan_.kind == PlanKind::kCopy;
     if (is_new) JFS_RETURN_IF_ERROR(CheckIsMeant(server));
+    JFS_RETURN_IF_ERROR(MarkTruncation());
     JFS_RETURN_IF_ERROR(is_new ? CreateReplica() : ContinueReplica(*replica));
     // All servers of the pipeline wait for the store at the same time.
     absl::Status copied;
@@ -146,6 +147,25 @@ class WriteSetup {
     return absl::FailedPreconditionError("this data server is not in the pipeline of the block");
   }
 
+  // An append after a truncation puts other bytes in the place of earlier ones. The object with
+  // those shows that, but it is garbage from now on, and a backup outlasts it.
+  absl::Status MarkTruncation() {
+    if (request_.stage != WriteStage::kAppend || operation_.forwarded) return absl::OkStatus();
+    if (!known_.has_value()) JFS_RETURN_IF_ERROR(AskMasters());
+    const ns::Block& block = known_->block;
+    // A request that comes late must not cut off the writer that has gone on since.
+    if (block.object.bytes <= request_.min_bytes ||
+        block.generation_stamp > request_.generation_stamp)
+      return absl::OkStatus();
+    return PutCutMarker(volume_, block.id, block.generation_stamp);
+  }
+
+  absl::Status AskMasters() {
+    JFS_ASSIGN_OR_RETURN(known_, context_.masters->FindBlock(operation_.token.file_id,
+                                                             request_.block, &master_state_));
+    return absl::OkStatus();
+  }
+
   absl::StatusOr<std::optional<Replica>> LookAtReplica() const {
     return context_.replicas->Look(request_.block, request_.generation_stamp);
   }
@@ -159,10 +179,7 @@ class WriteSetup {
     // Most blocks begin without a call to the masters.
     const bool fresh = request_.stage == WriteStage::kCreate && !replica.has_value() &&
                        !context_.replicas->MayHaveEnded(request_.block, request_.generation_stamp);
-    if (!fresh && !IsCurrent(replica)) {
-      JFS_ASSIGN_OR_RETURN(known_, context_.masters->FindBlock(operation_.token.file_id,
-                                                               request_.block, &master_state_));
-    }
+    if (!fresh && !IsCurrent(replica)) JFS_RETURN_IF_ERROR(AskMasters());
     plan_ = PlanWrite(request_, IsCurrent(replica) ? &replica->block : nullptr,
                       known_ ? &*known_ : nullptr);
     if (plan_.kind == PlanKind::kRefuse) return absl::FailedPreconditionError(plan_.reason);

@@ -64,6 +64,11 @@ def dfsadmin(cluster, *words, **options):
     return run(*java(DFSADMIN, "-fs", f"hdfs://{cluster.masters}", *words), **options)
 
 
+def recover_lease(tell):
+    tell("recover /wal")
+    wait_for("the recovery of the lease", lambda: tell("closed /wal") == "true")
+
+
 def test_three_servers_are_restarted_and_replaced_under_writers(check, work, cluster):
     cluster.start(masters=1, data_servers=3)
     with open_logs(check, work, cluster):
@@ -75,11 +80,6 @@ def test_three_servers_are_restarted_and_replaced_under_writers(check, work, clu
 def test_going_back_to_before_a_forced_recovery(check, cluster, tell, end):
     cluster.start("namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1, flags=["--mirror-dir"])
     stored, lost, later = (os.urandom(700).hex() for _ in range(3))
-
-    def recover_lease():
-        tell("recover /wal")
-        wait_for("the recovery of the lease", lambda: tell("closed /wal") == "true")
-
     for command in "create /wal", f"sync /wal {stored}", "close /wal", "append /wal", f"sync /wal {lost}", "die /":
         tell(command)
     cluster.wait_for_synced(120)
@@ -89,7 +89,7 @@ def test_going_back_to_before_a_forced_recovery(check, cluster, tell, end):
         replica.unlink()
         replica.with_suffix(".sums").unlink()
     cluster("start")
-    recover_lease()
+    recover_lease(tell)
     for command in "append /wal", f"sync /wal {later}", end:
         tell(command)
     assert tell("read /wal") == stored + later
@@ -99,9 +99,36 @@ def test_going_back_to_before_a_forced_recovery(check, cluster, tell, end):
     cluster("change", "namespace.backend.rocksdb.recovery.mode=true", f"namespace.mirror.recover-at={position}")
     cluster.recover(120)
     cluster.end_recovery()
-    recover_lease()
+    recover_lease(tell)
     check.that("no later bytes take the place of the lost ones", tell("read /wal") == stored)
     check.prints("fsck names the file", "closed by a forced recovery", cluster.fs("-fsck", "/").text)
+
+
+def test_restoring_a_backup_from_before_a_truncation(check, work, cluster, tell):
+    cluster.start("namespace.gc.delay-seconds=1", masters=1, data_servers=1, data_settings=["storage.gc.interval-seconds=1"])
+    nameraft = lambda *words: run(cluster.bin / "jindo", *words, "--conf", cluster.conf).must()
+    objects = lambda: {one for one in (cluster.directory / "blocks").glob("*/??/*_*") if not one.name.endswith("_cut")}
+    synced, later = (os.urandom(700).hex() for _ in range(2))
+    for command in "create /wal", f"sync /wal {synced}":
+        tell(command)
+    nameraft("backup", work / "backup")
+    tell("die /")
+    # The hold covers the stamps that the server has reserved so far.
+    cluster("kill-data", 1)
+    cluster("start")
+    recover_lease(tell)
+    truncated = objects()
+    cluster.fs("-truncate", 100, "/wal").must()
+    for command in "append /wal", f"sync /wal {later}", "close /wal":
+        tell(command)
+    wait_for("garbage collection", lambda: not truncated & objects())
+
+    cluster("kill-all")
+    cluster("wipe")
+    nameraft("recover", "--from", work / "backup")
+    cluster("start")
+    recover_lease(tell)
+    check.that("no later bytes take the place of the truncated ones", synced.startswith(tell("read /wal")))
 
 
 def test_the_block_of_a_dead_writer_outlives_all_servers(check, cluster, tell):

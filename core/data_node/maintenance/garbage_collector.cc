@@ -9,21 +9,17 @@
 namespace jfs::blocks {
 
 std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
-                                        std::span<const ObjectId> objects) {
-  std::vector<absl::Status> results(objects.size());
+                                        std::span<const std::string> names) {
+  std::vector<absl::Status> results(names.size());
   const auto delete_batch = [&](size_t first) {
-    std::vector<std::string> names;
-    for (size_t i = first; i < first + Capped(Knob::kObjectsPerBatch, objects.size() - first);
-         ++i) {
-      names.push_back(volume->NameOf(objects[i]));
-    }
-    for (absl::Status& result : volume->store().Delete(names)) {
+    const size_t count = Capped(Knob::kObjectsPerBatch, names.size() - first);
+    for (absl::Status& result : volume->store().Delete(names.subspan(first, count))) {
       if (result.ok()) context.env->Count(Event::kObjectDeleted, 1);
       results[first++] = std::move(result);
     }
   };
   TaskGroup batches(context.env);
-  for (size_t first = 0, begun = 0; first < objects.size();
+  for (size_t first = 0, begun = 0; first < names.size();
        first += LimitOf(Knob::kObjectsPerBatch)) {
     batches.Run([&delete_batch, first] { delete_batch(first); });
     if (!Reaches(Knob::kBatchesAtOnce, ++begun)) continue;
@@ -54,16 +50,16 @@ absl::Status GarbageCollector::DeletePage(const MasterState& master_state,
   ns::ForgetObjects forget;
   for (auto& [number, role] : *roles) {
     const Authority authority(master_state, role, /*present=*/true, bugs);
+    JFS_ASSIGN_OR_RETURN(Volume* const volume, context_.volumes->Numbered(number));
     std::vector<ns::DeadObjectId> rows;
-    std::vector<ObjectId> objects;
+    std::vector<std::string> objects;
     for (const ns::DeadObjects::One& one : page.objects) {
       if (one.object.volume != number || !authority.MayDeleteGarbage(one.id.stamp)) {
         continue;
       }
       rows.push_back(one.id);
-      objects.push_back({one.id.block, one.id.stamp});
+      objects.push_back(volume->NameOf({one.id.block, one.id.stamp}));
     }
-    JFS_ASSIGN_OR_RETURN(Volume* const volume, context_.volumes->Numbered(number));
     const std::vector<absl::Status> results = DeleteObjects(context_, volume, objects);
     const size_t forgotten = forget.objects.size();
     for (size_t i = 0; i < rows.size(); ++i) {

@@ -15,7 +15,7 @@ namespace jfs::blocks {
 
 // Deletes objects in parallel batches. Returns one status for each.
 std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
-                                        std::span<const ObjectId> objects);
+                                        std::span<const std::string> names);
 
 // Deletes the objects that the masters list as garbage, as far as this cluster may (authority.h).
 // The masters forget an object only when the store has confirmed its deletion. For one thread.

@@ -33,11 +33,13 @@ void OrphanSearch::OnObject(std::string_view name, uint64_t bytes) {
   CHECK(std::holds_alternative<ListObjects>(step_));
   const std::optional<ObjectId> id = ParseObjectName(volume_id_, name);
   if (id) objects_.push_back({*id, bytes});
+  if (const auto cut = ParseCutMarkerName(volume_id_, name)) cut_markers_.insert(*cut);
 }
 
 void OrphanSearch::OnListed() {
   CHECK(std::holds_alternative<ListObjects>(step_));
-  if (folder_ < kFolders && objects_.size() < options_.objects_at_once) return ListFolder();
+  if (folder_ < kFolders && objects_.size() + cut_markers_.size() < options_.objects_at_once)
+    return ListFolder();
   result_.objects += objects_.size();
   std::sort(objects_.begin(), objects_.end(),
             [](const Object& a, const Object& b) { return a.id < b.id; });
@@ -73,7 +75,13 @@ void OrphanSearch::OnUsed(const ns::UsedObjects& used, ns::Position position) {
   TakeOrphans();
 }
 
+void OrphanSearch::SpareCutMarkers(ns::BlockId block) {
+  cut_markers_.erase(cut_markers_.lower_bound({block, 0}),
+                     cut_markers_.upper_bound({block, UINT64_MAX}));
+}
+
 void OrphanSearch::MarkUsed(const ns::UsedObjects::One& one) {
+  SpareCutMarkers(one.block);
   auto at =
       std::lower_bound(objects_.begin(), objects_.end(), ObjectId{one.block, one.stamp},
                        [](const Object& object, const ObjectId& id) { return object.id < id; });
@@ -86,6 +94,7 @@ void OrphanSearch::MarkUsed(const ns::UsedObjects::One& one) {
 void OrphanSearch::TakeOrphans() {
   for (const Object& object : objects_) {
     if (object.used) continue;
+    SpareCutMarkers(object.id.block);
     if (!options_.authority.MayDeleteOrphan(object.id.stamp, options_.before_stamp)) {
       ++result_.foreign;
       continue;
@@ -94,6 +103,10 @@ void OrphanSearch::TakeOrphans() {
     result_.bytes += object.bytes;
   }
   objects_.clear();
+  for (const ObjectId& marker : std::exchange(cut_markers_, {})) {
+    if (options_.authority.MayDeleteOrphan(marker.stamp, options_.before_stamp))
+      result_.cut_markers.push_back(marker);
+  }
   if (folder_ < kFolders) return ListFolder();
   step_ = EndSearch{};
 }

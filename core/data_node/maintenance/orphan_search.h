@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -68,7 +69,7 @@ class OrphanSearch {
   // Returns the same step until its result is known.
   const SearchStep& Next() const { return step_; }
 
-  // REQUIRES: the step is ListObjects. Ignores names that are not those of objects.
+  // REQUIRES: the step is ListObjects. Ignores names that are not those of objects or cut markers.
   void OnObject(std::string_view name, uint64_t bytes);
   void OnListed();
   // REQUIRES: the step is AskForUsed.
@@ -83,6 +84,8 @@ class OrphanSearch {
     // Objects that this cluster does not need, but another one with the same volume may. They are
     // not among the orphans.
     uint64_t foreign = 0;
+    // Cut markers of blocks that have no object any more, so that no state can salvage wrong bytes.
+    std::vector<ObjectId> cut_markers = {};
     // No other cluster has put anything into the volume before the previous search listed it, or
     // this one if it is the first.
     bool alone = true;
@@ -101,15 +104,18 @@ class OrphanSearch {
   void AskFromTheBeginning();
   void MarkUsed(const ns::UsedObjects::One& one);
   void TakeOrphans();
+  // Keeps the cut markers of a block.
+  void SpareCutMarkers(ns::BlockId block);
 
   const std::string volume_id_;
   const Options options_;
   const PlantedBugs bugs_;
   SearchStep step_;
-  int folder_ = 0;               // the next one to list
-  std::vector<Object> objects_;  // listed, and not compared yet
-  ns::Position first_;           // of the first page; 0: it has not come yet
-  int attempts_ = 0;             // to read all pages while no block moves
+  int folder_ = 0;                  // the next one to list
+  std::vector<Object> objects_;     // listed, and not compared yet
+  std::set<ObjectId> cut_markers_;  // likewise
+  ns::Position first_;              // of the first page; 0: it has not come yet
+  int attempts_ = 0;                // to read all pages while no block moves
   Result result_;
 };
 

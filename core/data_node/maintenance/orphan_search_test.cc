@@ -97,6 +97,18 @@ TEST_F(OrphanSearchTest, ABlockThatIsBeingWrittenMayGetAnyObject) {
   EXPECT_THAT(Search().result().orphans, ElementsAre(ObjectId{0x102, 7}));
 }
 
+TEST_F(OrphanSearchTest, ACutMarkerOutlastsAllObjectsOfItsBlock) {
+  for (uint64_t block = 1; block <= 4; ++block) store_[CutMarkerName(kVolume, {block, 7})] = 50;
+  store_[CutMarkerName(kVolume, {5, kSecondLineage})] = 50;  // of a later cluster
+  Store({1, 5});
+  Store({2, 5});
+  used_ = {{1, 5}, {3, 0}};
+  const OrphanSearch search = Search();
+  EXPECT_THAT(search.result().cut_markers, ElementsAre(ObjectId{4, 7}));
+  EXPECT_THAT(search.result().orphans, ElementsAre(ObjectId{2, 5}));
+  EXPECT_EQ(search.result().objects, 2u);
+}
+
 TEST_F(OrphanSearchTest, ComparesAPartAtATime) {
   for (uint64_t i = 1; i <= 100; ++i) {
     Store({i, 1000 + i});

@@ -18,10 +18,6 @@ namespace {
 
 // No block has an id with this bit.
 constexpr ns::BlockId kScratchBlock = uint64_t{1} << 63;
-// A cut marker has the name of an object, with the generation stamp of the writer that was cut off,
-// and then this suffix. It is never deleted, since a backup of any age may need it.
-constexpr std::string_view kCutSuffix = "_cut";
-constexpr std::string_view kCutMarkerText = "A forced recovery has closed this block.\n";
 
 ns::Object ObjectOf(const Volume& volume, const Footer& footer) {
   const ns::Extent extent = footer.extent();
@@ -57,12 +53,10 @@ absl::StatusOr<BlockListing> ListBlock(Volume* volume, ns::BlockId block, const 
   BlockListing listing;
   JFS_RETURN_IF_ERROR(volume->store().List(
       any.substr(0, any.rfind('_') + 1), [&](const std::string& name, uint64_t bytes) {
-        const bool is_cut = name.ends_with(kCutSuffix);
-        const std::optional<ObjectId> id = ParseObjectName(
-            volume->id(), name.substr(0, name.size() - (is_cut ? kCutSuffix.size() : 0)));
-        if (!id.has_value()) return;
-        if (is_cut) return listing.cuts.push_back(id->stamp);
-        if (!known.HasExtent(id->stamp) && bytes > kFooterBytes)
+        if (const std::optional<ObjectId> cut = ParseCutMarkerName(volume->id(), name))
+          return listing.cuts.push_back(cut->stamp);
+        const std::optional<ObjectId> id = ParseObjectName(volume->id(), name);
+        if (id.has_value() && !known.HasExtent(id->stamp) && bytes > kFooterBytes)
           listing.objects.emplace_back(name, bytes);
       }));
   return listing;
@@ -125,10 +119,8 @@ class Salvage {
       if (!goes_on) break;
     }
     // An empty block is dropped, and no other cluster takes this one's appends for its own.
-    if (options.forced && present_ && best_.bytes > 0) {
-      const std::string name = volume_->NameOf({state_.block.id, best_.generation_stamp});
-      JFS_RETURN_IF_ERROR(volume_->store().Put(Concat(name, kCutSuffix), kCutMarkerText));
-    }
+    if (options.forced && present_ && best_.bytes > 0)
+      JFS_RETURN_IF_ERROR(PutCutMarker(volume_, state_.block.id, best_.generation_stamp));
     if (best_.bytes == state_.stored_bytes()) return ns::Object();
     if (best_.is_replica && best_.start == first_new_) return std::nullopt;
     return CopyBest();
@@ -277,6 +269,11 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const SalvageOptions& options) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Of(state.ns));
   return Salvage(context, volume, state, replica).Run(options);
+}
+
+absl::Status PutCutMarker(Volume* volume, ns::BlockId block, uint64_t generation_stamp) {
+  return volume->store().Put(CutMarkerName(volume->id(), {block, generation_stamp}),
+                             "A truncation or a forced recovery has cut this block.\n");
 }
 
 absl::StatusOr<bool> IsBehindCut(const Context& context, const ns::BlockState& state,

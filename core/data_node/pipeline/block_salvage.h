@@ -31,8 +31,11 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const std::optional<Replica>& replica,
                                                        const SalvageOptions& options);
 
-// Returns whether a replica is that of an append after a forced recovery which `state` does not
-// know.
+// Keeps every state that has the block open under this generation stamp, or an earlier one, from
+// taking the bytes of later stamps. Call it before other bytes can replace some that were synced.
+absl::Status PutCutMarker(Volume* volume, ns::BlockId block, uint64_t generation_stamp);
+
+// Returns whether a replica is that of an append after a cut marker which `state` does not know.
 absl::StatusOr<bool> IsBehindCut(const Context& context, const ns::BlockState& state,
                                  uint64_t replica_stamp);
 
