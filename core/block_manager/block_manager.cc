@@ -21,6 +21,7 @@ constexpr size_t kMaxListed = 16;  // cached copies of a block
 // Limit for the rows behind one response. The server asks again for the rest.
 constexpr uint32_t kMaxListedRows = 10'000;
 constexpr size_t kMaxFavoredBlocks = 20'000;
+constexpr size_t kMaxSilentServers = 500;  // in the response to a poll
 
 // Clients send what a reverse lookup gives them, with or without the domain.
 bool IsNameOf(const std::string& host, const DataServerInfo& server) {
@@ -86,6 +87,11 @@ bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
   if (volume_count() == 0) return false;
   // A master that has just started must not tell writers that there are no data servers.
   if (!servers_.exist()) servers_.Expect(now);
+  for (auto& [id, server] : std::exchange(early_heartbeats_, {})) {
+    const Micros heard = server.heard;
+    if (now < heard + DataServerRegistry::kSettling)
+      OnHeartbeat(std::move(server), heard).IgnoreError();
+  }
   return true;
 }
 
@@ -102,10 +108,17 @@ bool BlockManager::IsForeign(uint64_t cluster) const {
   return cluster != cluster_ && !options_.bugs.Has(PlantedBug::kD32ClusterNotChecked);
 }
 
+void BlockManager::KeepEarlyHeartbeat(const DataServerInfo& server, Micros now) {
+  servers_.MissHeartbeat(now);
+  // Live servers are back within one heartbeat interval.
+  if (early_heartbeats_.size() >= DataServerRegistry::kMaxServers) early_heartbeats_.clear();
+  (early_heartbeats_[server.id] = server).heard = now;
+}
+
 absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
   if (server.cluster != 0 && IsForeign(server.cluster)) {
     // Without a state, as on a follower of the backend `ots`, this may be one of our own servers.
-    if (cluster_ == 0) servers_.MissHeartbeat(now);
+    if (cluster_ == 0) KeepEarlyHeartbeat(server, now);
     return ForeignCluster(server.cluster, cluster_);
   }
   if (server.ready && server.cluster != 0 && server.seen.branch != cluster_mode_.branch) {
@@ -176,6 +189,8 @@ Tasks BlockManager::OrdersFor(const std::string& server, Micros now) const {
   for (const DataServerInfo& other : servers_.live()) {
     if (&other != known && other.takes_replicas()) ++tasks.other_servers;
   }
+  if (known != nullptr && known->feature_level >= ns::kVersion050 && known->written_blocks > 0)
+    tasks.silent_servers = servers_.ListSilent(kMaxSilentServers);
   return tasks;
 }
 

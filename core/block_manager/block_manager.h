@@ -151,6 +151,7 @@ class BlockManager {
 
   void FollowClusterMode(const ns::Namespace& state);
   bool IsForeign(uint64_t cluster) const;
+  void KeepEarlyHeartbeat(const DataServerInfo& server, Micros now);
   bool IsExcluded(const DataServerInfo& server) const;
   // Returns at least `count` servers that should cache a block, if there are so many.
   std::vector<const DataServerInfo*> HomesOf(ns::BlockId block, size_t count) const;
@@ -164,6 +165,8 @@ class BlockManager {
   Options options_;
   Duration agreed_gone_ = 0;  // ns::kGoneSetting
   DataServerRegistry servers_;
+  // The last heartbeat of each server from before the cluster was known, by id.
+  std::map<std::string, DataServerInfo> early_heartbeats_;
   CacheMap caches_;
   uint64_t cluster_ = 0;
   ns::ClusterMode cluster_mode_;

@@ -7,6 +7,9 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "core/ns/api/cluster_version.h"
+#include "core/ns/testing/test_world.h"
+
 namespace jfs::blocks {
 namespace {
 
@@ -143,6 +146,33 @@ TEST_F(BlockManagerTest, RefusedHeartbeatsAreNoSilence) {
   manager_.SetVolumes({{1, std::string(16, 'v')}});
   EXPECT_FALSE(manager_.servers().settled());
   EXPECT_EQ(TimeUntilForced(), RecoveryTimeouts().gone);
+}
+
+TEST_F(BlockManagerTest, AMasterThatLearnsItsClusterKnowsTheServersAtOnce) {
+  ns::TestWorld world;
+  world.Run(ns::OpenVolume{"file:///store", std::string(16, 'v'), 1});
+  const uint64_t cluster = manager_.cluster();
+  manager_.SetVolumes({});
+  for (const std::string id : {"gone", "foreign", "own"}) {
+    const DataServerInfo server{
+        .id = id, .address = id, .host_name = id, .cluster = id == "foreign" ? 5 : cluster};
+    ASSERT_FALSE(manager_.OnHeartbeat(server, now_).ok());
+    if (id == "gone") now_ = now_ + DataServerRegistry::kSettling;
+  }
+  ASSERT_TRUE(manager_.Follow(&world.ns(), now_));
+  EXPECT_THAT(manager_.servers().live(), ElementsAre(testing::Field(&DataServerInfo::id, "own")));
+}
+
+TEST_F(BlockManagerTest, AServerWithWritersHearsOfSilentOnesUnlessItIsOld) {
+  Heartbeat("b");
+  now_ = now_ + DataServerRegistry::kSettling;
+  DataServerInfo server{.id = "a", .address = "a", .host_name = "a", .written_blocks = 1};
+  server.feature_level = ns::kMigrationFeatureLevel;
+  ASSERT_TRUE(manager_.OnHeartbeat(server, now_).ok());
+  EXPECT_THAT(PollAs("a").silent_servers, IsEmpty());
+  server.feature_level = ns::kVersion050;
+  ASSERT_TRUE(manager_.OnHeartbeat(server, now_).ok());
+  EXPECT_THAT(PollAs("a").silent_servers, ElementsAre("b"));
 }
 
 TEST_F(BlockManagerTest, SilenceCountsFromTheTakeover) {

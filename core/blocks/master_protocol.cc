@@ -89,6 +89,9 @@ void TasksFields(Archive& a, T& tasks) {
   a(tasks.next, tasks.maintained);
   a.List(tasks.claims, [&a](auto& claim) { a(claim.volume, claim.markers); });
   a.List(tasks.suspects, [&a](auto& suspect) { a(suspect.file_id, suspect.block); });
+  if (!a.Tail(!tasks.silent_servers.empty())) return;
+  a(tasks.silent_servers);
+  a.Require(!tasks.silent_servers.empty());
 }
 
 template <typename Archive, typename T>

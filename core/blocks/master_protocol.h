@@ -80,6 +80,8 @@ struct Tasks {
   Order order = Order::kNone;  // of an operator; it holds until the next one, or a restart
   bool excluded = false;       // the server is to stay drained for as long as this is set
   uint32_t other_servers = 0;  // that take new replicas
+  // The ids of servers whose heartbeats are overdue. Release 0.4.0 cannot decode any.
+  std::vector<std::string> silent_servers = {};
   friend bool operator==(const Tasks&, const Tasks&) = default;
 };
 

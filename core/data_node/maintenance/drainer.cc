@@ -41,6 +41,7 @@ void Drainer::OnTasks(const Tasks& tasks) {
   const Goal before = goal();
   polled_ = context_.env->Now();
   other_servers_ = tasks.other_servers;
+  silent_servers_ = {tasks.silent_servers.begin(), tasks.silent_servers.end()};
   excluded_ = tasks.excluded;
   if (tasks.order != Tasks::Order::kNone) ordered_ = tasks.order == Tasks::Order::kDrain;
   if (goal() == before) return;
@@ -191,8 +192,11 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
 
 absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
   const OpenBlock& block = replica.block;
-  const auto stays = [goal](bool passes, const char* text) {
-    return goal == Goal::kEvict ? absl::OkStatus() : Obstacle(passes, text);
+  const auto stays = [&](bool passes, const char* text) {
+    if (goal != Goal::kEvict) return Obstacle(passes, text);
+    context_.env->Log(Env::Severity::kWarning,
+                      Concat("/.reserved/.inodes/", block.file_id, " is not evicted: ", text));
+    return absl::OkStatus();
   };
   // It would give up this replica, which may be its last. Its next heartbeat tells it.
   if (replica.pipeline_broken && goal != Goal::kLeave)
@@ -208,11 +212,16 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
           "its writer cannot move while the masters are read-only");
     if (block.file_id == 0 || (known.open && known.writers.empty()))
       return stays(/*passes=*/true, "it is being written");
-    const size_t width = ns::ServersIn(known.writers).size();
+    const std::vector<std::string> pipeline = ns::ServersIn(known.writers);
+    const size_t width = pipeline.size();
     if (width == 1)
       return stays(/*passes=*/false, "its writer has no other replica, and has to end the block");
-    if (const MonitorLock lock(*monitor_);
-        width > other_servers_ && (goal == Goal::kDrain || width > 2))
+    const MonitorLock lock(*monitor_);
+    // An idle writer has not noticed that yet, and would give up its last replica.
+    const auto answers = [this](const std::string& id) { return !silent_servers_.contains(id); };
+    if (std::ranges::count_if(pipeline, answers) < 2)
+      return stays(/*passes=*/true, "the other servers of its pipeline are silent");
+    if (width > other_servers_ && (goal == Goal::kDrain || width > 2))
       return stays(/*passes=*/false, "no data server can replace this one in its pipeline");
   }
   {
@@ -221,7 +230,8 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
   }
   context_.replicas->Evict(block.id,
                            goal == Goal::kEvict ? Eviction::kAsFailure : Eviction::kAsRestart);
-  return stays(/*passes=*/true, "its writer is moving to another server");
+  if (goal == Goal::kEvict) return absl::OkStatus();
+  return absl::UnavailableError("its writer is moving to another server");
 }
 
 absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {

@@ -74,6 +74,7 @@ class Drainer {
   uint64_t evictions_requested_ = 0, evictions_done_ = 0;  // calls of EvictWriters
   absl::Status eviction_result_;
   uint32_t other_servers_ = 0;
+  std::set<std::string> silent_servers_;
   Micros polled_, began_;
   std::map<ns::BlockId, Micros> evicted_;
   std::set<ns::BlockId> copied_;  // to the store, without the masters' knowledge
