@@ -538,14 +538,14 @@ bool Namespace::HasSnapshot(SnapshotId id) const {
   return impl_->state().snapshots.Find(id) != nullptr;
 }
 
-std::vector<InodeId> Namespace::DueSchedules(WallMillis now, size_t limit) const {
+std::vector<Namespace::DueSchedule> Namespace::DueSchedules(WallMillis now) const {
   const State& state = impl_->state();
-  std::vector<InodeId> roots;
+  std::vector<DueSchedule> roots;
   if (state.recovery.state != RecoveryState::kNone) return roots;
   if (!state.HasVersion(kVersion050)) now = std::max(now, state.counters.wall);
   for (const auto& [due, root] : state.snapshots.schedules()) {
-    if (roots.size() == limit) break;
-    if (state.snapshots.roots().at(root).record.IsDue(now)) roots.push_back(root);
+    const SnapshotRootRecord& record = state.snapshots.roots().at(root).record;
+    if (record.IsDue(now)) roots.push_back({root, record.interval_millis() * kMillisecond});
   }
   return roots;
 }

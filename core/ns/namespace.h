@@ -167,8 +167,13 @@ class Namespace {
   };
   SnapshotStatus snapshots() const;
   bool HasSnapshot(SnapshotId id) const;
-  // Returns up to `limit` directories whose scheduled snapshot is due.
-  std::vector<InodeId> DueSchedules(WallMillis now, size_t limit) const;
+  struct DueSchedule {
+    InodeId root = 0;
+    Duration interval = 0;
+    friend auto operator<=>(const DueSchedule&, const DueSchedule&) = default;
+  };
+  // Returns the directories whose scheduled snapshot is due, the most overdue first.
+  std::vector<DueSchedule> DueSchedules(WallMillis now) const;
   // The greatest values among all schedules, in seconds: the age of the last snapshot, and by how
   // much that exceeds the interval.
   struct ScheduleLag {

@@ -41,6 +41,20 @@ bool LeaderTasks::Throttle::Allow(const StepContext& step) {
   return true;
 }
 
+void LeaderTasks::SchedulePacer::Advance(const StepContext& step) {
+  if (std::exchange(term_, step.raft.term) != step.raft.term) used_until_.clear();
+  std::erase_if(used_until_, [&](const auto& one) { return one.second <= step.now; });
+}
+
+bool LeaderTasks::SchedulePacer::Allow(const ns::Namespace::DueSchedule& schedule, Micros now) {
+  // With the whole interval, a schedule that was delayed once would never catch up.
+  const Duration cost = schedule.interval / 4 * 3;
+  Micros& used_until = used_until_.try_emplace(schedule, now).first->second;
+  if (used_until > now + cost) return false;
+  used_until = used_until + cost;
+  return true;
+}
+
 Calls::Proposal LeaderTasks::NextProposal(const StepContext& step) {
   if (std::exchange(stamped_term_, step.raft.term) != step.raft.term) last_stamp_ = step.now;
   // Log time: the whole milliseconds since the previous batch. The remainder carries over.
@@ -158,9 +172,13 @@ void LeaderTasks::RunSchedules(const StepContext& step) {
   if (step.now < next_schedules_) return;
   next_schedules_ = step.now + kSecond / 2;
   if (!IsLive(state()) || !calls_->DecidedBefore(schedules_before_)) return;
-  for (const ns::InodeId root : state().DueSchedules(step.wall, kMaxAtOnce)) {
-    calls_->AddInternal(ns::RunSchedule{root});
+  pacer_.Advance(step);
+  size_t proposed = 0;
+  for (const ns::Namespace::DueSchedule& due : state().DueSchedules(step.wall)) {
+    if (!pacer_.Allow(due, step.now)) continue;
+    calls_->AddInternal(ns::RunSchedule{due.root});
     schedules_before_ = calls_->next_number();
+    if (++proposed == kMaxAtOnce) break;
   }
 }
 

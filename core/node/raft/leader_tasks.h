@@ -2,6 +2,7 @@
 #define CORE_NODE_RAFT_LEADER_TASKS_H_
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -59,6 +60,20 @@ class LeaderTasks {
     Micros at_;
   };
 
+  // Paces each snapshot schedule by the monotonic clock. Every step of the wall clock makes a
+  // snapshot due, so a flapping clock would soon push out all older ones.
+  class SchedulePacer {
+   public:
+    // Forgets what no longer delays a schedule.
+    void Advance(const StepContext& step);
+    // Allows two snapshots at once, and then one in three quarters of the interval.
+    bool Allow(const ns::Namespace::DueSchedule& schedule, Micros now);
+
+   private:
+    raft::Term term_;
+    std::map<ns::Namespace::DueSchedule, Micros> used_until_;
+  };
+
   const ns::Namespace& state() const { return *applier_->state(); }
   absl::Status CreateNamespaces(const StepContext& step);
   void FinishDeletes(const StepContext& step);
@@ -84,6 +99,7 @@ class LeaderTasks {
   Micros last_stamp_, skipped_at_, idle_since_;
   ns::Position idle_at_;
   Throttle set_limits_, create_namespaces_;
+  SchedulePacer pacer_;
   Micros next_schedules_;
   uint64_t schedules_before_ = 0;  // the number of the call after the last RunSchedule
   Micros last_finish_deletes_;

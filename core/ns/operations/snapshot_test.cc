@@ -265,11 +265,11 @@ TEST_F(SnapshotTest, ScheduleGoesOnAfterTheClockWasAhead) {
   Do(run);
   world_.wall = now.value;
   EXPECT_GT(world_.ns().schedule_lag(now).overdue, 0u);
-  EXPECT_EQ(world_.ns().DueSchedules(now, 1).size(), 1u);
+  EXPECT_EQ(world_.ns().DueSchedules(now).size(), 1u);
   Do(run);
   EXPECT_EQ(world_.ns().snapshots().counts.snapshots, 3u);
   EXPECT_EQ(world_.ns().schedule_lag(now).overdue, 0u);
-  EXPECT_TRUE(world_.ns().DueSchedules(now, 1).empty());
+  EXPECT_TRUE(world_.ns().DueSchedules(now).empty());
 }
 
 TEST_F(SnapshotTest, SchedulePausesInTheTrash) {
