@@ -51,10 +51,15 @@ absl::Status ResolveCapture(const kv::View& live, const FileRecord& file, Block*
   if (!locations->captured) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(const std::optional<Capture> capture,
                        ReadCapture(live, last->id, locations->snapshot));
-  const bool stored = capture.has_value() && capture->stored();
-  last->object = stored ? capture->block.object : Object();
-  if (!stored) locations->unstored_at = capture.has_value() ? capture->writers : "";
-  locations->partly_stored = !stored && capture.has_value() && capture->stored_bytes > 0;
+  if (!capture.has_value()) {
+    // It was beyond the limit on captures, so readers get the stored bytes and then an error. An
+    // object that goes on with truncated bytes cannot serve them.
+    if (StoredBytes(file, *last) < last->object.bytes) last->object = {};
+    return absl::OkStatus();
+  }
+  last->object = capture->stored() ? capture->block.object : Object();
+  if (!capture->stored()) locations->unstored_at = capture->writers;
+  locations->partly_stored = !capture->stored() && capture->stored_bytes > 0;
   return absl::OkStatus();
 }
 

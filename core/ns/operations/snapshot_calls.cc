@@ -1,13 +1,16 @@
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 
+#include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/refusal.h"
 #include "core/ns/operations/open_file.h"
@@ -19,8 +22,8 @@
 namespace jfs::ns {
 namespace {
 
-// These bound the work of one command.
-constexpr size_t kMaxCaptures = 10'000, kMaxExpiredSnapshots = 64;
+// This bounds the work of one command.
+constexpr size_t kMaxExpiredSnapshots = 64;
 
 std::string NameOfTime(const char* format, WallMillis time) {
   return absl::FormatTime(format, absl::FromUnixMillis(static_cast<int64_t>(time.value)),
@@ -59,23 +62,47 @@ uint64_t SnapshotLimit(const State& state) {
                             SnapshotTable::kMaxSnapshots - state.snapshots.size());
 }
 
-// Returns the captures that a snapshot of `root` needs now, up to one more than the limit.
-absl::StatusOr<std::vector<Capture>> PlanCaptures(Transaction* tx, const Directory* root) {
-  std::vector<Capture> captures;
+// Returns the open files below `root` that have synced bytes. The owners of their directories take
+// turns, so the end of the list has only the files of those who have the most.
+std::vector<InodeId> ListSyncedFiles(Transaction* tx, const Directory* root) {
   const OpenFiles& open = tx->state().open_files;
+  std::map<std::string_view, uint64_t> turns;
+  std::vector<std::pair<uint64_t, InodeId>> by_turn;
   for (const InodeId id : open.synced()) {
-    const OpenFileRecord& place = open.Find(id)->record;
-    if (!tx->tree().IsAtOrUnder(tx->tree().FindCached(place.directory), root)) continue;
+    const Directory* const parent = tx->tree().FindCached(open.Find(id)->record.directory);
+    if (tx->tree().IsAtOrUnder(parent, root)) by_turn.emplace_back(turns[parent->owner]++, id);
+  }
+  std::ranges::sort(by_turn);
+  std::vector<InodeId> files;
+  files.reserve(by_turn.size());
+  for (const auto& [turn, id] : by_turn) files.push_back(id);
+  return files;
+}
+
+struct CapturePlan {
+  std::vector<Capture> captures;
+  uint64_t left_out = 0;  // files beyond the limit
+};
+
+// Returns the captures that a snapshot of `root` needs now.
+absl::StatusOr<CapturePlan> PlanCaptures(Transaction* tx, const Directory* root) {
+  CapturePlan plan;
+  const std::vector<InodeId> files = ListSyncedFiles(tx, root);
+  for (size_t i = 0; i < files.size(); ++i) {
+    const InodeId id = files[i];
     JFS_ASSIGN_OR_RETURN(const std::optional<FileAt> at, FindOpenFile(tx, id));
     const FileRecord& file = at->file->record.file;
     JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
     if (IsStored(file, last->block, last->block.bytes)) continue;
-    captures.push_back({tx->snapshots().header().next, tx->tree().NamespaceOf(root), id,
-                        file.replication, last->block, StoredBytes(file, last->block),
-                        file.writer});
-    if (captures.size() > kMaxCaptures) break;
+    if (Reaches(Knob::kCaptures, plan.captures.size())) {
+      plan.left_out = files.size() - i;
+      break;
+    }
+    plan.captures.push_back({tx->snapshots().header().next, tx->tree().NamespaceOf(root), id,
+                             file.replication, last->block, StoredBytes(file, last->block),
+                             file.writer});
   }
-  return captures;
+  return plan;
 }
 
 absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* root,
@@ -87,9 +114,12 @@ absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* roo
   JFS_RETURN_IF_REFUSED(CheckSnapshotCount(root->features().snapshots.snapshots, "per directory",
                                            SnapshotLimit(tx->state())));
   if (table.FindByName(root->id, name) != 0) return Refuse(Code::kSnapshotExists, {name});
-  JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures, PlanCaptures(tx, root));
-  if (captures.size() > kMaxCaptures)
-    return Refuse(Code::kTooManyCaptures, {tx->tree().PathOf(root), absl::StrCat(kMaxCaptures)});
+  JFS_ASSIGN_OR_RETURN(const CapturePlan plan, PlanCaptures(tx, root));
+  // A refusal lets any writer below `root` stop its snapshots.
+  if (plan.left_out > 0 && !tx->state().HasVersion(kVersion050)) {
+    return Refuse(Code::kTooManyCaptures,
+                  {tx->tree().PathOf(root), absl::StrCat(plan.captures.size())});
+  }
 
   tx->ChangeFeatures(root, [](DirectoryFeatures& features) { ++features.snapshots.snapshots; });
   tx->TouchEntries(root);
@@ -98,11 +128,12 @@ absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* roo
   SnapshotRecord record{.status = StatusOf(*root, StoragePolicy::kNone),
                         .next_inode = tx->NextInodeId(),
                         .scheduled = scheduled,
+                        .unstored = plan.left_out,
                         .sequence = tx->state().counters.sequence + 1};
   record.status.name = name;
   record.status.snapshottable = false;
   table.Put(table.header().next, {root->id, std::move(record)}, &tx->rows());
-  for (const Capture& capture : captures) JFS_RETURN_IF_ERROR(AddCapture(tx, capture));
+  for (const Capture& capture : plan.captures) JFS_RETURN_IF_ERROR(AddCapture(tx, capture));
   tx->MarkChanged();
   return std::nullopt;
 }

@@ -46,7 +46,7 @@ struct SnapshotRecord {
   FileStatus status;       // of its root, with the snapshot's name and only its own policy
   InodeId next_inode = 0;  // it contains only inodes with lower ids
   bool scheduled = false;
-  uint64_t unstored = 0;  // captures
+  uint64_t unstored = 0;  // captures that wait, and files that were beyond the limit on them
   uint64_t sequence = 0;  // of the last mutation that has added something to it
   // A deleted snapshot stays until its index rows are examined. `cursor` is the next one.
   bool deleted = false;
