@@ -34,6 +34,7 @@ std::string ShownSchedule(const ::hadoop::hdfs::SnapshotScheduleProto& schedule)
 std::string ShownDurability(const SnapshotStatusProto& snapshot, bool mirrored) {
   if (!snapshot.has_durable()) return "unknown";  // a NameNode
   if (snapshot.durable()) return "durable";
+  if (snapshot.damaged()) return "may have lost data";
   if (snapshot.unstoredfiles() > 0)
     return Counted(snapshot.unstoredfiles(), "open file") + " not stored";
   return mirrored ? "waiting for the mirror" : "no mirror";
@@ -141,6 +142,7 @@ Result<void> PrintSnapshots(client::FileSystem* fs, const std::string& root, boo
                    {"time", status.modification_time()},
                    {"scheduled", one->scheduled()},
                    {"unstored_files", one->unstoredfiles()},
+                   {"damaged", one->damaged()},
                    {"durable", one->durable()}});
   }
   if (json) {

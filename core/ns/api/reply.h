@@ -435,6 +435,7 @@ struct SnapshotList {
     bool scheduled = false;
     uint64_t unstored = 0;  // open files with bytes that only data servers have
     bool durable = false;   // the block store and the mirror have all of it
+    bool damaged = false;   // one of its files has an object that is marked as missing or corrupt
 
     friend bool operator==(const One&, const One&) = default;
   };

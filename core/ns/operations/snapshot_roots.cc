@@ -3,12 +3,17 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "core/base/status_macros.h"
 #include "core/ns/api/refusal.h"
+#include "core/ns/operations/find_block.h"
 #include "core/ns/operations/operations.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/rows.h"
+#include "core/ns/tree/retired_objects.h"
 
 namespace jfs::ns {
 namespace {
@@ -32,6 +37,45 @@ absl::Status ListRoots(const State& state, const kv::View& view, const CallConte
   }
   std::ranges::sort(list->roots, {}, &SnapshotList::Root::path);
   return absl::OkStatus();
+}
+
+// Returns the snapshots that have a marked object, or another version of a file that has it.
+absl::StatusOr<SnapshotSet> FindSnapshotsWith(const State& state, const kv::View& view,
+                                              const FaultRow& loss) {
+  SnapshotSet keepers;
+  JFS_ASSIGN_OR_RETURN(const auto kept,
+                       ReadKeptExtent(state, view, loss.block, loss.stamp, &keepers));
+  if (kept.has_value()) return keepers;
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, loss.record.file_id));
+  if (file.parent == nullptr) return SnapshotSet();
+  return state.snapshots.Span(state.snapshots.SnapshotSetOf(file.parent, file.record));
+}
+
+// Returns the snapshots of `root` that have lost an object. After a loss of more objects than one
+// call may look at, that is any of them.
+absl::StatusOr<std::set<SnapshotId>> FindDamaged(const State& state, const kv::View& view,
+                                                 InodeId root) {
+  constexpr size_t kMaxFaults = 400;
+  if (state.faults.missing() + state.faults.corrupt() == 0) return std::set<SnapshotId>();
+  const std::string faults = PrefixOf(Prefix::kFault);
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(view, faults, EndOf(faults), kMaxFaults + 1));
+  SnapshotSet ranges;
+  if (rows.size() > kMaxFaults) ranges.push_back({root, 0, UINT64_MAX});
+  for (const CopiedRow& row : rows) {
+    const std::optional<FaultRow> fault = DecodeFaultRow(row.key, row.value);
+    if (!fault.has_value()) return CorruptRow(row.key);
+    if (fault->record.fault == BlockFault::kIncomplete) continue;
+    JFS_ASSIGN_OR_RETURN(const SnapshotSet found, FindSnapshotsWith(state, view, *fault));
+    ranges.insert(ranges.end(), found.begin(), found.end());
+  }
+  std::ranges::sort(ranges);
+  std::set<SnapshotId> damaged;
+  for (SnapshotRange range : ranges) {
+    if (range.root != root) continue;
+    if (!damaged.empty()) range.first = std::max(range.first, *damaged.rbegin() + 1);
+    for (const SnapshotId id : state.snapshots.In(range)) damaged.insert(damaged.end(), id);
+  }
+  return damaged;
 }
 
 }  // namespace
@@ -103,12 +147,14 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   list.roots.push_back(DescribeRoot(state, *at.directory()));
   const auto known = state.snapshots.roots().find(at.directory()->id);
   if (known == state.snapshots.roots().end()) return Answer(std::move(list));
+  JFS_ASSIGN_OR_RETURN(const std::set<SnapshotId> damaged, FindDamaged(state, view, known->first));
   for (const auto& [name, id] : known->second.names) {
     const SnapshotRecord& record = state.snapshots.Find(id)->record;
     // If the journal is the log, no answer leaves before the journal has what it shows.
     const bool mirrored = list.mirrored && (mirror.whole || mirror.mirrored >= record.sequence);
-    list.snapshots.push_back(
-        {id, record.status, record.scheduled, record.unstored, mirrored && record.unstored == 0});
+    const bool stored = record.unstored == 0 && !damaged.contains(id);
+    list.snapshots.push_back({id, record.status, record.scheduled, record.unstored,
+                              mirrored && stored, damaged.contains(id)});
   }
   return Answer(std::move(list));
 }

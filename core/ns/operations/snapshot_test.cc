@@ -108,6 +108,26 @@ TEST_F(SnapshotTest, CaptureOutlivesItsFileAndIsStoredOnce) {
   EXPECT_EQ(Garbage(), 1u);
 }
 
+TEST_F(SnapshotTest, OnlySnapshotsWithAMarkedObjectAreDamaged) {
+  Take("a");
+  OpenAndSync();
+  const StoreBlock report = StoreAndClose(100);
+  Take("b");
+  const auto list_damaged = [&] {
+    std::string names;
+    for (const SnapshotList::One& one : Get<SnapshotList>(ListSnapshots{"/d"}).snapshots)
+      names += one.damaged ? one.status.name : "";
+    return names;
+  };
+  Do(MarkBlock{file_, block_.id, report.object.stamp, BlockFault::kMissing});
+  EXPECT_EQ(list_damaged(), "b");
+  Do(Delete{"/d/f"});
+  Take("c");
+  EXPECT_EQ(list_damaged(), "b");
+  Do(MarkBlock{file_, block_.id, report.object.stamp, BlockFault::kNone});
+  EXPECT_EQ(list_damaged(), "");
+}
+
 TEST_F(SnapshotTest, IdleOpenFileIsNotUploadedAgain) {
   OpenAndSync();
   Take("a");

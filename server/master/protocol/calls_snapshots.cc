@@ -108,6 +108,7 @@ Answer SnapshotListingAnswer(const ServiceFacts&, const Plan&, const ns::Reply& 
     status->set_scheduled(one.scheduled);
     status->set_unstoredfiles(one.unstored);
     status->set_durable(one.durable);
+    status->set_damaged(one.damaged);
   }
   return Serialized(out);
 }
