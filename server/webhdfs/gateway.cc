@@ -55,7 +55,8 @@ class Gateway::Masters {
 
   // Makes the call with a connection of its own. `redirector` may be null.
   void Serve(const Operation& operation, const net::HttpRequest& http, const Request& request,
-             const Identity& identity, Redirector* redirector, net::HttpExchange* exchange) {
+             const Identity& identity, Redirector* redirector, VerifiedTokens* tokens,
+             net::HttpExchange* exchange) {
     const Result<std::vector<net::HostPort>> addresses = ListAddresses();
     if (!addresses.ok()) return exchange->AnswerAndBreak(AnswerFailure(addresses.failure()));
     if (operation.name == "CREATE" && !ns::IsValidNewPath(request.path)) {
@@ -90,6 +91,7 @@ class Gateway::Masters {
     };
     OperationResult result = operation.run({request, http.origin(), &fs, exchange, redirect,
                                             http.header("x-hadoop-accept-ez") == "true"});
+    if (!identity.token.empty() && ipc.authenticated()) tokens->Add(identity.token);
     if (!result.ok()) return exchange->Answer(AnswerFailure(result.failure()));
     if (result->has_value()) exchange->Answer(*std::move(*result));
   }
@@ -165,10 +167,13 @@ Result<net::HttpRoute> Gateway::Dispatch(const net::HttpRequest& http, Request r
   if (!operation.ok()) return operation.failure();
   JFS_ASSIGN_OR_FAIL(const std::shared_ptr<Masters> masters, FindMasters(request));
   const auto run = [masters, operation = *operation, http, request = std::move(request),
-                    identity = **identity, redirector = redirector_](net::HttpExchange* exchange) {
-    masters->Serve(*operation, http, request, identity, redirector.get(), exchange);
+                    identity = **identity, redirector = redirector_,
+                    tokens = tokens_](net::HttpExchange* exchange) {
+    masters->Serve(*operation, http, request, identity, redirector.get(), tokens.get(), exchange);
   };
-  return net::HttpRoute(net::HttpWork{.run = run, .owner = (*identity)->user});
+  const bool verified = (*identity)->token.empty() || tokens_->Contains((*identity)->token);
+  return net::HttpRoute(net::HttpWork{
+      .run = run, .owner = verified ? (*identity)->user : Concat("new tokens from ", http.peer)});
 }
 
 Result<std::shared_ptr<Gateway::Masters>> Gateway::FindMasters(const Request& request) const {

@@ -13,6 +13,7 @@
 #include "server/webhdfs/operations.h"
 #include "server/webhdfs/redirector.h"
 #include "server/webhdfs/request_filter.h"
+#include "server/webhdfs/verified_tokens.h"
 
 namespace jfs::webhdfs {
 
@@ -53,6 +54,7 @@ class Gateway {
   const GatewayAuth auth_;
   const std::shared_ptr<Redirector> redirector_;
   const std::shared_ptr<const net::TrustedHosts> routers_;
+  const std::shared_ptr<VerifiedTokens> tokens_ = std::make_shared<VerifiedTokens>();
   std::vector<std::shared_ptr<Masters>> namespaces_;
 };
 

@@ -22,6 +22,7 @@ Result<std::optional<Identity>> Identify(const GatewayAuth& gateway, const net::
     const auto token = rpc::DecodeTokenOfUrl(text);
     const auto identifier = token ? rpc::DecodeTokenIdentifier(token->identifier()) : std::nullopt;
     if (!identifier.has_value()) return RefuseParameter("delegation", "it is no token of HDFS.");
+    out.token = text;
     out.effective_name = identifier->owner;
     out.auth = rpc::StartWithToken(token->identifier(), token->password());
     if (gateway.kerberos == nullptr) {

@@ -28,6 +28,7 @@ struct Identity {
   // The rest is as in IpcClient::Options.
   std::string effective_name, real_name;
   security::SaslStarter auth = nullptr;
+  std::string token = {};  // a delegation token that `user` comes from; only masters can verify it
 };
 
 // Returns nothing if the client has to authenticate first.

@@ -281,6 +281,7 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
     return;
   }
   selector_.OnServed();
+  authenticated_ = true;
   Finish(it,
          {.error = std::move(response.error),
           .response = std::move(response.body),

@@ -104,6 +104,8 @@ class IpcClient {
   // The last announcement on the latest connection. Without one, its revision is 0.
   const net::MasterSet& announced() const { return announced_; }
   uint64_t failovers() const { return selector_.failovers(); }
+  // Returns whether a master has answered a call, and so has accepted the credentials.
+  bool authenticated() const { return authenticated_; }
 
  private:
   enum class State : uint8_t { kIdle, kConnecting, kOpen };
@@ -144,6 +146,7 @@ class IpcClient {
   os::UniqueFd fd_;
   std::optional<IpcLink> link_;  // unless the state is kIdle
   size_t auth_failures_ = 0;     // in a row
+  bool authenticated_ = false;
   net::MasterSet announced_;
   size_t endpoint_ = 0;  // for a name with several addresses
   Micros connect_started_;
