@@ -562,7 +562,8 @@ void Cluster::CheckDeath(NodeId node, const Death& death) {
     process(node).LoseDisks(DisksLost::kBoth);
   } else if (absl::StrContains(death.status.message(), kStateError)) {
     return;
-  } else if (!death.drained && !death.injected && excuses_[node.value - 1] == 0) {
+  } else if (!death.drained && !death.injected && excuses_[node.value - 1] == 0 &&
+             !absl::StrContains(death.status.message(), kInjectedDiskError)) {
     Violate("stopped", absl::StrCat("node ", node.value, " stopped without a fault of its disk: ",
                                     death.status.ToString()));
   }

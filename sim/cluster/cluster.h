@@ -95,7 +95,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   void HoldStarts(bool hold) { starts_held_ = hold; }
   // The node stays as it is for ever.
   void LeaveDown(NodeId node) { left_down_.at(node.value - 1) = true; }
-  // A fault of the disk hit this node: it may stop by itself until ExcuseOver(). Calls nest.
+  // Data of this node was destroyed: it may stop by itself until ExcuseOver(). Calls nest.
   void Excuse(NodeId node) { ++excuses_.at(node.value - 1); }
   void ExcuseOver(NodeId node) { --excuses_.at(node.value - 1); }
   // Clients reach `node` again only then.

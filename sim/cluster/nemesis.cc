@@ -7,12 +7,6 @@
 #include "absl/strings/str_cat.h"
 
 namespace jfs::sim {
-namespace {
-
-// For this long after an injected error, a node may stop because of it.
-constexpr Duration kExcuseTime = 30 * kSecond;
-
-}  // namespace
 
 Nemesis::Nemesis(World* world, Probes* probes, Cluster* cluster)
     : world_(world), probes_(probes), cluster_(cluster), reconfigurer_(world, probes, cluster) {}
@@ -166,9 +160,7 @@ void Nemesis::StrikeLogDisk(NodeId node) {
     Trace(node, "disk hangs");
   }
   if (Strikes(FaultKind::kDiskError, who, rate)) {
-    cluster_->Excuse(node);
     process.disk().FailNext();
-    world_->After(kExcuseTime, [this, node] { EndExcuse(node); });
     Trace(node, "disk error");
   }
   if (Strikes(FaultKind::kDiskFull, who, rate)) {
@@ -178,27 +170,13 @@ void Nemesis::StrikeLogDisk(NodeId node) {
     Trace(node, full ? "disk full" : "disk space low");
     process.Take(node::DiskSpace{true});
     process.state().SetRoom(false);
-    if (full) {
-      cluster_->Excuse(node);
-      process.disk().SetFull(true);
-      world_->After(low + kExcuseTime, [this, node] { cluster_->ExcuseOver(node); });
-    }
+    if (full) process.disk().SetFull(true);
     world_->After(low, [this, node] {
       cluster_->process(node).disk().SetFull(false);
       cluster_->process(node).state().SetRoom(true);
       cluster_->process(node).Take(node::DiskSpace{false});
     });
   }
-}
-
-// Ends the excuse of a node for stopping. The error waits for the next request to the disk, and an
-// idle cluster may make none for a long time.
-void Nemesis::EndExcuse(NodeId node) {
-  if (cluster_->process(node).disk().failure_pending()) {
-    world_->After(kExcuseTime, [this, node] { EndExcuse(node); });
-    return;
-  }
-  cluster_->ExcuseOver(node);
 }
 
 void Nemesis::StrikeWholeCluster() {

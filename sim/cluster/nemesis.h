@@ -55,7 +55,6 @@ class Nemesis {
   void StrikeLogDisk(NodeId node);
   void StrikeNetwork();
   void Destroy(NodeId node);
-  void EndExcuse(NodeId node);
   void StrikeWholeCluster();
   // Kills all masters, takes away all disks but one, and begins a new cluster with that one.
   void LeaveOneDisk();

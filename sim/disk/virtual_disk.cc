@@ -112,92 +112,92 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
   completion.token = request.token;
   if (request.fail) {
     completion.error = log::DiskError::kIo;
-    completion.error_text = "input/output error (injected)";
+    completion.error_text = absl::StrCat("input/output error ", kInjectedDiskError);
     // A failed write leaves the blocks as uncertain as a crash does.
     CrashUnderWay(request, DecisionKey::Of(node_.value, crashes_, request.token.value));
     return completion;
   }
   if (Changes(request.action)) BeforeChange();
   std::visit(
-      Overload{[&](const log::CreateFile& create) {
-                 if (full_) {
-                   completion.error = log::DiskError::kNoSpace;
-                   completion.error_text = "no space left on device (injected)";
-                   probes_->Hit(Probe::kDiskFull);
-                   return;
-                 }
-                 ForgetCorruption(create.file);
-                 files_[create.file] = std::string(create.bytes, '\0');
-               },
-               [&](const log::WriteFile& write) {
-                 CHECK_EQ(write.offset % options_.block_bytes, 0u) << "unaligned write";
-                 CHECK_EQ(write.data.size() % options_.block_bytes, 0u) << "unaligned write";
-                 if (!files_.contains(write.file)) {
-                   completion.error = log::DiskError::kNotFound;
-                   completion.error_text = absl::StrCat("no file ", write.file);
-                   return;
-                 }
-                 if (misdirect_next_) {
-                   misdirect_next_ = false;
-                   NoteBatch(write, request.started);
-                   Misdirect(write, DecisionKey::Of(node_.value, crashes_, request.token.value));
-                   return;
-                 }
-                 WriteBlocks(write.file, write.offset, write.data.view());
-                 NoteBatch(write, request.started);
-               },
-               [&](const log::ReadFile& read) {
-                 const auto at = files_.find(read.file);
-                 if (at == files_.end()) {
-                   completion.error = log::DiskError::kNotFound;
-                   completion.error_text = absl::StrCat("no file ", read.file);
-                   return;
-                 }
-                 const std::string& bytes = at->second;
-                 if (read.offset < bytes.size()) {
-                   completion.data = SharedBytes(bytes.substr(read.offset, read.bytes));
-                 }
-               },
-               [&](const log::RenameFile& rename) {
-                 const auto from = files_.find(rename.from);
-                 if (from == files_.end()) {
-                   completion.error = log::DiskError::kNotFound;
-                   completion.error_text = absl::StrCat("no file ", rename.from);
-                   return;
-                 }
-                 std::string bytes = std::move(from->second);
-                 files_.erase(from);
-                 if (lose_next_rename_) {
-                   lose_next_rename_ = false;
-                   UndoneRename undone{rename.from, rename.to, std::nullopt, bytes};
-                   const auto to = files_.find(rename.to);
-                   if (to != files_.end()) undone.replaced = to->second;
-                   undone_.push_back(std::move(undone));
-                 }
-                 MoveCorruption(rename.from, rename.to);
-                 files_[rename.to] = std::move(bytes);
-               },
-               [&](const log::RemoveFile& remove) {
-                 const auto at = files_.find(remove.file);
-                 if (at == files_.end()) return;
-                 if (lose_next_rename_) {
-                   lose_next_rename_ = false;
-                   undone_.push_back(UndoneRename{remove.file, "", std::nullopt, at->second});
-                 }
-                 ForgetCorruption(remove.file);
-                 files_.erase(at);
-               },
-               [&](const log::ListFiles&) {
-                 for (const auto& [name, bytes] : files_) {
-                   completion.files.push_back(log::FileInfo{name, bytes.size()});
-                 }
-                 // Names come in any order.
-                 if (world_->Draw(Stream::kDiskLatency, DecisionKey::Of(node_.value, crashes_)) %
-                         2 ==
-                     1) {
-                   std::reverse(completion.files.begin(), completion.files.end());
-                 }
-               }},
+      Overload{
+          [&](const log::CreateFile& create) {
+            if (full_) {
+              completion.error = log::DiskError::kNoSpace;
+              completion.error_text = absl::StrCat("no space left on device ", kInjectedDiskError);
+              probes_->Hit(Probe::kDiskFull);
+              return;
+            }
+            ForgetCorruption(create.file);
+            files_[create.file] = std::string(create.bytes, '\0');
+          },
+          [&](const log::WriteFile& write) {
+            CHECK_EQ(write.offset % options_.block_bytes, 0u) << "unaligned write";
+            CHECK_EQ(write.data.size() % options_.block_bytes, 0u) << "unaligned write";
+            if (!files_.contains(write.file)) {
+              completion.error = log::DiskError::kNotFound;
+              completion.error_text = absl::StrCat("no file ", write.file);
+              return;
+            }
+            if (misdirect_next_) {
+              misdirect_next_ = false;
+              NoteBatch(write, request.started);
+              Misdirect(write, DecisionKey::Of(node_.value, crashes_, request.token.value));
+              return;
+            }
+            WriteBlocks(write.file, write.offset, write.data.view());
+            NoteBatch(write, request.started);
+          },
+          [&](const log::ReadFile& read) {
+            const auto at = files_.find(read.file);
+            if (at == files_.end()) {
+              completion.error = log::DiskError::kNotFound;
+              completion.error_text = absl::StrCat("no file ", read.file);
+              return;
+            }
+            const std::string& bytes = at->second;
+            if (read.offset < bytes.size()) {
+              completion.data = SharedBytes(bytes.substr(read.offset, read.bytes));
+            }
+          },
+          [&](const log::RenameFile& rename) {
+            const auto from = files_.find(rename.from);
+            if (from == files_.end()) {
+              completion.error = log::DiskError::kNotFound;
+              completion.error_text = absl::StrCat("no file ", rename.from);
+              return;
+            }
+            std::string bytes = std::move(from->second);
+            files_.erase(from);
+            if (lose_next_rename_) {
+              lose_next_rename_ = false;
+              UndoneRename undone{rename.from, rename.to, std::nullopt, bytes};
+              const auto to = files_.find(rename.to);
+              if (to != files_.end()) undone.replaced = to->second;
+              undone_.push_back(std::move(undone));
+            }
+            MoveCorruption(rename.from, rename.to);
+            files_[rename.to] = std::move(bytes);
+          },
+          [&](const log::RemoveFile& remove) {
+            const auto at = files_.find(remove.file);
+            if (at == files_.end()) return;
+            if (lose_next_rename_) {
+              lose_next_rename_ = false;
+              undone_.push_back(UndoneRename{remove.file, "", std::nullopt, at->second});
+            }
+            ForgetCorruption(remove.file);
+            files_.erase(at);
+          },
+          [&](const log::ListFiles&) {
+            for (const auto& [name, bytes] : files_) {
+              completion.files.push_back(log::FileInfo{name, bytes.size()});
+            }
+            // Names come in any order.
+            if (world_->Draw(Stream::kDiskLatency, DecisionKey::Of(node_.value, crashes_)) % 2 ==
+                1) {
+              std::reverse(completion.files.begin(), completion.files.end());
+            }
+          }},
       request.action);
   return completion;
 }

@@ -19,6 +19,9 @@
 
 namespace jfs::sim {
 
+// In the text of each error that a fault has caused. A master may stop with it.
+inline constexpr char kInjectedDiskError[] = "(injected)";
+
 struct DiskOptions {
   uint32_t block_bytes = 512;  // the unit that is written atomically
   Duration latency_low = 60;
@@ -65,8 +68,6 @@ class VirtualDisk {
 
   // Makes the next request fail with EIO.
   void FailNext() { fail_next_ = true; }
-  // Returns true if FailNext was called and no request has come since.
-  bool failure_pending() const { return fail_next_; }
   // Makes CreateFile fail with ENOSPC.
   void SetFull(bool full) { full_ = full; }
   void HangUntil(Micros until) { hang_until_ = until; }
