@@ -86,7 +86,9 @@ void BlockStore::Delete(DecisionKey who, std::vector<std::string> names, Done do
       std::move(done));
 }
 
-const std::string* BlockStore::FindBySuffix(std::string_view suffix) const {
+const std::string* BlockStore::FindObject(const blocks::ObjectId& id) const {
+  const std::string any_volume = blocks::ObjectName(std::string(16, '\0'), id);
+  const std::string suffix = any_volume.substr(any_volume.find('/'));
   for (const auto& [name, bytes] : objects_) {
     if (name.ends_with(suffix)) return &bytes;
   }

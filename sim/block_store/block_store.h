@@ -15,6 +15,7 @@
 #include "absl/functional/any_invocable.h"
 
 #include "core/base/time.h"
+#include "core/blocks/object_format.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
 
@@ -81,8 +82,8 @@ class BlockStore {
 
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
-  // Returns the first object whose name ends so, or null.
-  const std::string* FindBySuffix(std::string_view suffix) const;
+  // Returns an object of any volume, or null.
+  const std::string* FindObject(const blocks::ObjectId& id) const;
   bool WasDeleted(const std::string& name) const { return deleted_.contains(name); }
   // `watcher` gets the bytes of each object right after its deletion.
   void WatchDeletions(std::function<void(const std::string&)> watcher) {

@@ -83,8 +83,7 @@ void ContentOracle::End(ns::BlockId block, const ns::Object& object, bool forced
   Epoch& epoch = epochs_.at(block).back();
   if (!object.exists() && epoch.ended.has_value()) return;
   if (object.exists()) {
-    const std::string* const stored = store_->FindBySuffix(
-        blocks::ObjectName(std::string(16, '\0'), {block, object.stamp}).substr(32));
+    const std::string* const stored = store_->FindObject({block, object.stamp});
     if (stored == nullptr)
       Violate("blocks", Concat("block ", block, " is stored without an object"));
     // CheckObjects verifies that the earlier extents have the bytes before this one.

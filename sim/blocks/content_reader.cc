@@ -73,6 +73,7 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
                                            : file.blocks[dice_.Between(0, file.blocks.size() - 1)];
   block_ = chosen.block;
   token_ = chosen.token;
+  WatchObjects();
   std::vector<std::string> servers;
   servers.reserve(chosen.servers.size());
   for (const auto* server : chosen.servers) servers.push_back(server->id);
@@ -84,6 +85,17 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   if (bytes == 0) return;
   Sleep(dice_.Between(0, dice_.Percent(open ? 5 : 30) ? 8 * kSecond : 100 * kMillisecond));
   Read(servers.front(), dice_.Percent(50) ? bytes : dice_.Between(1, bytes));
+}
+
+void ContentReader::WatchObjects() const {
+  if (site_->world->now() >= started_ + grace_) return;
+  site_->world->At(
+      started_ + grace_, [store = site_->store, id = block_.id, object = token_.object] {
+        for (const ns::Extent& extent : object.extents()) {
+          if (store->FindObject({id, extent.stamp}) == nullptr)
+            Violate("reader", Concat("an object of block ", id, " is deleted under its reader"));
+        }
+      });
 }
 
 std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>& servers) {

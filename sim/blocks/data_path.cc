@@ -93,8 +93,6 @@ void RollUnderWriter(Site* site, uint64_t number,
 
 constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
 constexpr Duration kShortGcDelay = kSecond, kLongGcDelay = 25 * kSecond;
-// Much less than the delay, because a command can take long to be committed.
-constexpr Duration kReadersGrace = 2 * kSecond;
 // Servers, writers and readers have the numbers below these.
 constexpr uint64_t kRehearsalNumber = 50, kDrillNumber = 51, kNumbersPerCluster = 300;
 
@@ -174,8 +172,10 @@ void DataPath::Start() {
   }
   for (uint64_t i = kContentWriters; i < kContentWriters + config_.content_readers; ++i) {
     clients_.Spawn([this, i, own_files] {
+      // In a whole cluster, a command can take long to be committed.
+      const Duration grace = config_.options.part == Tier::kPipeline ? 20 * kSecond : 2 * kSecond;
       ContentReader reader(&site_, first_number_ + i,
-                           options_.gc_delay == kLongGcDelay ? kReadersGrace : 0);
+                           options_.gc_delay == kLongGcDelay ? grace : 0);
       RunClient(i, [&](uint64_t call) {
         reader.ReadSomething(call, own_files ? config_.content_writers : 0);
       });

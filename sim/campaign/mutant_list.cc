@@ -26,7 +26,7 @@ constexpr std::pair<Tier, std::string_view> kBugsOfTier[] = {
     {Tier::kMigration, "N43 N44 N45"},
     {Tier::kOperator, "D60 N40"},
     {Tier::kMirror, "A01 A07 A08 A09 A10 A13"},
-    {Tier::kPipeline, "D02 D08 D16 D28 D32 D41 D49"},
+    {Tier::kPipeline, "D02 D08 D12 D16 D28 D32 D41 D49"},
     {Tier::kJournal, "J01 J03 J04"},
     {Tier::kOts, "J09 J16"},
     {Tier::kMixed, "U01"},
