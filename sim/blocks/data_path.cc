@@ -10,6 +10,7 @@
 #include "sim/blocks/content_reader.h"
 #include "sim/blocks/content_writer.h"
 #include "sim/blocks/data_server.h"
+#include "sim/blocks/draw_settings.h"
 #include "sim/blocks/rehearsal.h"
 #include "sim/blocks/snapshot_reader.h"
 #include "sim/blocks/strike_data_server.h"
@@ -110,24 +111,10 @@ blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
                                   .most_orphans_percent = 100,
                                   .bugs = config.options.bugs,
                                   .buggify = config.buggify};
-  if (dice->Percent(50)) options.early_upload_bytes = 600;
+  DrawBufferSizes(dice, &options);
   if (dice->Percent(50)) options.cleanup_interval = 20 * kSecond;
   if (dice->Percent(50)) options.orphan_interval = 3 * kSecond;
-  options.sync_journal_bytes = dice->Percent(50) ? 3 << 10 : 16 << 10;
   return options;
-}
-
-void DrawCache(const RunConfig& config, Dice dice, Site* site) {
-  if (dice.Percent(30)) return;
-  site->cache_bytes = dice.Percent(50) ? dice.Between(2'000, 12'000) : 1 << 20;
-  site->policies = config.options.released == nullptr;
-  blocks::CacheOptions& cache = site->options.cache;
-  cache.page_bytes = blocks::kChunkBytes * dice.Between(1, 2);
-  cache.readahead_bytes = cache.page_bytes << dice.Between(0, 6);
-  cache.readahead_memory = cache.page_bytes << dice.Between(1, 9);
-  cache.retry_time = 2 * kSecond;
-  cache.hang_time = dice.Percent(20) ? 10 * kMillisecond : 5 * kSecond;
-  cache.review_interval = dice.Between(kSecond, 20 * kSecond);
 }
 
 }  // namespace
@@ -150,7 +137,9 @@ DataPath::DataPath(World* world, Probes* probes, BlockStore* store, const RunCon
       clients_(world),
       operator_(world),
       nemesis_(world) {
-  DrawCache(config, Dice(world, DecisionKey::Of(5701, generation)), &site_);
+  Dice cache_dice(world, DecisionKey::Of(5701, generation));
+  DrawCache(&cache_dice, &site_);
+  site_.policies = site_.cache_bytes > 0 && config.options.released == nullptr;
   for (int i = 1; i <= config.data_servers; ++i) {
     servers_.push_back(std::make_unique<DataServer>(&site_, first_number_ + i));
   }

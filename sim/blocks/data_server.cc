@@ -9,6 +9,7 @@
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_reader.h"
 #include "core/data_node/write_setup.h"
+#include "core/ns/api/cluster_version.h"
 #include "sim/blocks/connect_store.h"
 #include "sim/oracle/violation.h"
 
@@ -205,6 +206,7 @@ void DataServer::Main() {
     blocks::DataServerInfo self = node_->Describe();
     self.address = "10.0.0.1";
     self.host_name = "data";
+    self.feature_level = ns::kNewestVersion;
     self.data_port = self.ipc_port = self.http_port = static_cast<uint16_t>(number_);
     if (!leaving_) SendHeartbeat(self);
     // Short runs would be over before the masters know that the server is ready.
@@ -302,6 +304,7 @@ void DataServer::Crash(Loss loss, Duration down) {
   Trace(Concat(kTexts[static_cast<int>(loss)], " for ", down / kMillisecond, " ms"));
   site_->probes->Hit(Probe::kDataServerCrashes);
   Trouble(down);
+  lost_power_ = lost_power_ || loss != Loss::kNothing;
   Kill();
   site_->oracle->OnRestart(id_);
   if (loss == Loss::kUnsynced) std::ranges::for_each(disks_, &StagingDisk::CutPower);
@@ -423,8 +426,7 @@ void DataServer::Count(blocks::Event event, uint64_t amount) {
     Violate("blocks", Concat("a replica on ", id_, " is corrupt, although its disk is sound"));
   }
   if (event == blocks::Event::kCacheCorrupt && !faults.Has(FaultKind::kDataDiskRot) &&
-      !faults.Has(FaultKind::kDataDiskError) && !faults.Has(FaultKind::kDataServerCrash) &&
-      !faults.Has(FaultKind::kDataServerAbsent)) {
+      !faults.Has(FaultKind::kDataDiskError) && !lost_power_) {
     Violate("blocks", Concat("the cache of ", id_, " is corrupt, although its disk is sound"));
   }
   if (event == blocks::Event::kWriterReplaced) site_->last_takeover = Now();

@@ -140,7 +140,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::deque<StagingDisk> disks_;
   StagingDisk cache_disk_;
   std::string id_;
-  bool halted_ = false, leaving_ = false;
+  bool halted_ = false, leaving_ = false, lost_power_ = false;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
   MasterGroup* misdirected_ = nullptr;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts

@@ -49,7 +49,8 @@ absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
   });
   Output out{.file = status.id};
   JFS_ASSIGN_OR_RETURN(out.block, MasterGroup::ValueOf<ns::Block>(added));
-  JFS_RETURN_IF_ERROR(Connect(*added, 0, &out));
+  SetPipeline(added->reply.server, &out);
+  JFS_RETURN_IF_ERROR(Connect(*added->manager, blocks::WriteStage::kCreate, 0, &out));
   return out;
 }
 
@@ -61,28 +62,47 @@ absl::StatusOr<FileClient::Output> FileClient::Append(const std::string& path) {
   if (opened.ok() && opened->reply.code == ns::Code::kAppendNotFound) return Create(path);
   JFS_ASSIGN_OR_RETURN(const auto point, MasterGroup::ValueOf<ns::AppendPoint>(opened));
   Output out{.file = point.status.id, .block = point.last_block.value_or(ns::Block())};
-  JFS_ASSIGN_OR_RETURN(const ns::Block renewed,
-                       masters.Do<ns::Block>(ns::UpdateBlockForPipeline{out.block, name_}));
-  JFS_RETURN_IF_ERROR(Connect(*opened, renewed.generation_stamp, &out));
-  const ns::Block before = out.block;
-  out.block.generation_stamp = renewed.generation_stamp;
-  JFS_RETURN_IF_ERROR(
-      masters.Do(ns::UpdatePipeline{name_, before, out.block, opened->reply.server}).status());
+  SetPipeline(opened->reply.server, &out);
+  JFS_RETURN_IF_ERROR(Reconnect(blocks::WriteStage::kAppend, &out));
   return out;
 }
 
-absl::Status FileClient::Connect(const MasterGroup::Answer& opened, uint64_t new_stamp,
-                                 Output* out) const {
+void FileClient::SetPipeline(const std::string& servers, Output* out) const {
+  out->servers = servers;
+  out->staging.since = site_->world->now();
+  for (const std::string& id : ns::ServersIn(servers))
+    out->staging.servers.push_back(site_->servers.at(id));
+}
+
+absl::Status FileClient::Reconnect(blocks::WriteStage stage, Output* out) const {
+  const auto answer = site_->masters->Ask([&](auto&) {
+    return MasterGroup::Plan(ns::UpdateBlockForPipeline{out->block, name_});
+  });
+  JFS_ASSIGN_OR_RETURN(const ns::Block renewed, MasterGroup::ValueOf<ns::Block>(answer));
+  JFS_RETURN_IF_ERROR(Connect(*answer->manager, stage, renewed.generation_stamp, out));
+  const ns::Block before = out->block;
+  out->block.generation_stamp = renewed.generation_stamp;
+  return site_->masters->Do(ns::UpdatePipeline{name_, before, out->block, out->servers}).status();
+}
+
+absl::Status FileClient::RecoverPipeline(const std::string& path) {
+  Trace("recover the pipeline of " + path);
+  auto stream = streams_.extract(path);
+  stream.mapped().pipe.reset();
+  JFS_RETURN_IF_ERROR(Reconnect(blocks::WriteStage::kStreamingRecovery, &stream.mapped()));
+  streams_.insert(std::move(stream));
+  return absl::OkStatus();
+}
+
+absl::Status FileClient::Connect(const blocks::BlockManager& manager, blocks::WriteStage stage,
+                                 uint64_t new_stamp, Output* out) const {
   const ns::Block& block = out->block;
-  const auto stage = new_stamp == 0 ? blocks::WriteStage::kCreate : blocks::WriteStage::kAppend;
   blocks::WriteOperation operation{
       .request = {stage, block.id, block.generation_stamp, new_stamp, block.bytes, block.bytes},
-      .token = opened.manager->MakeToken(1, out->file, block, /*open=*/true)};
+      .token = manager.MakeToken(1, out->file, block, /*open=*/true)};
   operation.token.generation_stamp = std::max(block.generation_stamp, new_stamp);
-  const std::vector<std::string> servers = ns::ServersIn(opened.reply.server);
+  const std::vector<std::string> servers = ns::ServersIn(out->servers);
   if (servers.empty()) return absl::UnavailableError("no data server is ready");
-  out->staging.since = site_->world->now();
-  for (const std::string& id : servers) out->staging.servers.push_back(site_->servers.at(id));
   out->pipe = site_->servers.at(servers.front())
                   ->Connect(operation, {servers.begin() + 1, servers.end()}, /*transfer=*/false,
                             kFileTimeout, nullptr);
@@ -189,11 +209,18 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t b
   return absl::DataLossError(read.status().message());
 }
 
+absl::Status FileClient::ReportLengths() const {
+  for (const auto& [path, out] : streams_) {
+    JFS_RETURN_IF_ERROR(
+        site_->masters->Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
+  }
+  return absl::OkStatus();
+}
+
 absl::Status FileClient::CreateSnapshot(const std::string& name) {
   Trace("create snapshot " + name);
   MasterGroup& masters = *site_->masters;
-  for (const auto& [path, out] : streams_)
-    JFS_RETURN_IF_ERROR(masters.Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
+  JFS_RETURN_IF_ERROR(ReportLengths());
   JFS_RETURN_IF_ERROR(masters.Do(ns::AllowSnapshots{kFilesRoot}).status());
   return masters.Do<ns::NewSnapshot>(ns::CreateSnapshot{kFilesRoot, name}).status();
 }

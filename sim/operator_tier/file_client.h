@@ -47,13 +47,18 @@ class FileClient {
   absl::Status Sync(const std::string& path, const std::string& bytes);
   // Recovers the lease if this client does not write the file.
   absl::Status Close(const std::string& path);
+  // Reconnects to the same servers under a new generation stamp. After an error it no longer writes
+  // the file. REQUIRES: Writes(path).
+  absl::Status RecoverPipeline(const std::string& path);
   // Stops writing a file, and leaves it open.
   void Abandon(const std::string& path) { streams_.erase(path); }
   absl::Status Truncate(const std::string& path, uint64_t length);
   // Creates an empty `target`, and moves the block of `source` there.
   absl::Status ConcatToNew(const std::string& source, const std::string& target);
   absl::Status Delete(const std::string& path);
-  // Reports the lengths of the files that it writes, and takes a snapshot of kFilesRoot.
+  // Tells the masters the lengths of the files that it writes.
+  absl::Status ReportLengths() const;
+  // Does that, and takes a snapshot of kFilesRoot.
   absl::Status CreateSnapshot(const std::string& name);
   absl::Status DeleteSnapshot(const std::string& name);
   // Waits until the block store has all bytes of all snapshots.
@@ -70,7 +75,8 @@ class FileClient {
   struct Output {
     ns::InodeId file = 0;
     ns::Block block;
-    std::unique_ptr<Pipe> pipe;
+    std::string servers = {};  // as the masters list them
+    std::unique_ptr<Pipe> pipe = nullptr;
     int64_t sequence = 0;
     Micros acknowledged = {};
     Staging staging = {};
@@ -79,7 +85,11 @@ class FileClient {
   void Trace(const std::string& call) const;
   absl::StatusOr<Output> Create(const std::string& path);
   absl::StatusOr<Output> Append(const std::string& path);
-  absl::Status Connect(const MasterGroup::Answer& opened, uint64_t new_stamp, Output* out) const;
+  void SetPipeline(const std::string& servers, Output* out) const;
+  absl::Status Connect(const blocks::BlockManager& manager, blocks::WriteStage stage,
+                       uint64_t new_stamp, Output* out) const;
+  // Connects under a new generation stamp, and tells the masters.
+  absl::Status Reconnect(blocks::WriteStage stage, Output* out) const;
   // Without bytes, it ends the block.
   static absl::Status Send(const std::string& bytes, Output* out);
   absl::Status AwaitClosed(const std::string& path) const;

@@ -10,6 +10,7 @@
 
 #include "core/base/concat.h"
 #include "sim/operator_tier/actors/actor.h"
+#include "sim/operator_tier/leftovers.h"
 #include "sim/operator_tier/promises.h"
 #include "sim/operator_tier/runbook.h"
 #include "sim/operator_tier/users.h"
@@ -27,14 +28,18 @@ constexpr Duration kClusterMarkerTime = 5 * kSecond;
 // A promise is used only if it lasts for the whole procedure.
 constexpr Duration kProcedureTime = 70 * kSecond;
 
+// In a scenario, the operator's call 100 * P + N is procedure P of step N. With P = 0, the users
+// work.
+constexpr uint64_t kMaxSteps = 100;
+
 // Scenarios name them by their place in this list, from 1.
 constexpr struct {
   const char* name;
   std::unique_ptr<Actor> (*make)();
-} kFeatures[] = {{"schedules", &MakeScheduleActor},   {"trash", &MakeTrashActor},
-                 {"inotify", &MakeWatchActor},        {"quotas", &MakeQuotaActor},
-                 {"cycles", &MakeCycleActor},         {"floods", &MakeFloodActor},
-                 {"corruption", &MakeCorruptionActor}};
+} kFeatures[] = {{"schedules", &MakeScheduleActor},    {"trash", &MakeTrashActor},
+                 {"inotify", &MakeWatchActor},         {"quotas", &MakeQuotaActor},
+                 {"cycles", &MakeCycleActor},          {"floods", &MakeFloodActor},
+                 {"corruption", &MakeCorruptionActor}, {"captures", &MakeCaptureActor}};
 
 class Operator {
  public:
@@ -61,21 +66,29 @@ class Operator {
     void (Operator::*perform)();
   };
 
+  // Scenarios name them by their place in this list, from 1.
   std::vector<Procedure> ListProcedures() const;
   std::vector<WayBack> ListWaysBack(bool backups) const;
   WayBack ChooseWayBack(bool backup);
   // The users work, and the operator performs one procedure.
   void Step(uint64_t number);
+  // The decisions of these two depend on `step`, so they stay when the shrinker drops other calls.
+  void Work(uint64_t step);
+  void Perform(uint64_t procedure, uint64_t step);
+  void Replay(const Incident& call);
   // Gives a turn to each actor that the seed has switched on, or to one.
   void RunActors(uint64_t number);
   void RunActor(uint64_t feature, uint64_t number);
-  void Begin(const char* procedure);
+  Production production() { return {*production_, rack_->site(), faults_, clock_stepped_}; }
   void WorkAndNoteMoment();
   void CheckSpaceReturns();
 
   // Parts of procedures.
   // Creates a file beside the users' record, whose synced contents are its path.
   void OpenFile(FileClient* writer, const std::string& path) const;
+  // Leaves a file of the users open, and returns its path. Its block may be partly stored.
+  std::string OpenLog(bool partly_stored);
+  void AwaitClusterMarker() const;
   void LoseMasters();
   void LoseDataServers();
   // Production's data servers reach `other` as well for a while, and must stay with production.
@@ -119,6 +132,11 @@ class Operator {
   void StartCopiedDisks();
   void BuyTime();
   void UndoLongerRetention();
+  void RecoverPipelines();
+  void RestoreAfterRewrite();
+  void EvictWriters();
+  void FailOverToSecondSite();
+  void ReconfigureDataServers();
 
   World* const world_;
   Probes* const probes_;
@@ -168,7 +186,12 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"revive", !replaced_.empty(), &Operator::Revive},
           {"step a clock", true, &Operator::StepClock},
           {"mistype the retention", bucket && production_->masters().size() > 1,
-           &Operator::MistypeRetention}};
+           &Operator::MistypeRetention},
+          {"recover pipelines", true, &Operator::RecoverPipelines},
+          {"restore after a rewrite", true, &Operator::RestoreAfterRewrite},
+          {"evict writers", true, &Operator::EvictWriters},
+          {"fail over to a second site", mirror, &Operator::FailOverToSecondSite},
+          {"reconfigure the data servers", true, &Operator::ReconfigureDataServers}};
 }
 
 void Operator::Run() {
@@ -187,7 +210,7 @@ void Operator::Run() {
       if (step.fault.has_value()) continue;
       const Micros due = director.phase_began() + step.at;
       if (world_->now() < due) Sleep(due - world_->now());
-      step.who == 0 ? Step(step.number) : RunActor(step.who, step.number);
+      Replay(step);
     }
   } else {
     RunActors(0);
@@ -200,24 +223,47 @@ void Operator::Run() {
   CheckSpaceReturns();
 }
 
-// Its decisions depend on its number, so they stay when the shrinker drops other steps.
+void Operator::Replay(const Incident& call) {
+  if (call.who != 0) return RunActor(call.who, call.number);
+  if (call.number < kMaxSteps) return Work(call.number);
+  Perform(call.number / kMaxSteps, call.number % kMaxSteps);
+}
+
 void Operator::Step(uint64_t number) {
-  world_->director().RecordCall(/*client=*/0, number);
-  dice_ = Dice(world_, DecisionKey::Of(6000, number));
-  slips_ = Dice(world_, DecisionKey::Of(6001, number));
-  Dice choice(world_, DecisionKey::Of(6002, number));
+  Work(number);
+  const std::vector<Procedure> procedures = ListProcedures();
+  Dice choice(world_, DecisionKey::Of(6006, number));
+  uint64_t next = 0;
+  do {
+    next = choice.Between(1, procedures.size());
+  } while (!procedures[next - 1].possible);
+  Perform(next, number);
+}
+
+void Operator::Work(uint64_t step) {
+  world_->director().RecordCall(/*client=*/0, step);
+  dice_ = Dice(world_, DecisionKey::Of(6000, step));
+  Dice choice(world_, DecisionKey::Of(6002, step));
   faults_.SetProcedure("work");
   if (choice.Percent(60)) faults_.Schedule(Dice(world_, choice.Next()));
   WorkAndNoteMoment();
   if (choice.Percent(50)) WorkAndNoteMoment();
+}
+
+void Operator::Perform(uint64_t procedure, uint64_t step) {
   const std::vector<Procedure> procedures = ListProcedures();
-  const Procedure* next = nullptr;
-  do {
-    next = &procedures[choice.Between(0, procedures.size() - 1)];
-  } while (!next->possible);
-  dice_ = Dice(world_, DecisionKey::Of(6003, number));
-  Begin(next->name);
-  (this->*next->perform)();
+  const auto [name, possible, perform] = procedures[(procedure - 1) % procedures.size()];
+  // The shrinker has dropped what it needs.
+  if (!possible) return;
+  world_->director().RecordCall(/*client=*/0, kMaxSteps * procedure + step);
+  dice_ = Dice(world_, DecisionKey::Of(6003, step));
+  slips_ = Dice(world_, DecisionKey::Of(6001, step));
+  world_->Trace("!op", name);
+  faults_.SetProcedure(name);
+  history_ += Concat(", ", name);
+  if (!last_procedure_.empty()) probes_->HitPair(Concat(last_procedure_, ", ", name));
+  last_procedure_ = name;
+  (this->*perform)();
   faults_.SetProcedure("work");
   users_.Verify();
 }
@@ -240,18 +286,10 @@ void Operator::RunActor(uint64_t feature, uint64_t number) {
   // Most turns are short, so they are repeated for a while to meet the faults.
   const Micros until = world_->now() + 3 * kSecond;
   for (; true; Sleep(kSecond / 4)) {
-    actor->Act({*production_, rack_->site(), faults_}, &dice);
+    actor->Act(production(), &dice);
     if (!faults_.active() || world_->now() >= until) break;
   }
   faults_.SetProcedure("work");
-}
-
-void Operator::Begin(const char* procedure) {
-  world_->Trace("!op", procedure);
-  faults_.SetProcedure(procedure);
-  history_ += Concat(", ", procedure);
-  if (!last_procedure_.empty()) probes_->HitPair(Concat(last_procedure_, ", ", procedure));
-  last_procedure_ = procedure;
 }
 
 // ---- The record, and the oracles ----
@@ -287,12 +325,18 @@ WayBack Operator::ChooseWayBack(bool backup) {
 void Operator::CheckSpaceReturns() {
   const std::string heirloom = users_.files().at(kHeirloom).synced;
   users_.DeleteAll();
-  const Micros limit = world_->now() + 2 * Runbook::kBackupHold;
-  while (promises_.CountStored(heirloom) == heirloom.size()) {
-    if (world_->now() > limit) Violate("garbage", "a deleted file occupies the store for good");
-    Sleep(5 * kSecond);
-    promises_.Check();
-  }
+  DeleteEverything(production());
+  const Micros began = world_->now();
+  const auto await = [&](Duration time, absl::FunctionRef<std::string()> find_leftover) {
+    for (std::string left; !(left = find_leftover()).empty(); promises_.Check()) {
+      if (world_->now() > began + time) Violate("garbage", left + " stays for good");
+      Sleep(5 * kSecond);
+    }
+  };
+  await(2 * Runbook::kBackupHold, [&]() -> std::string {
+    return promises_.CountStored(heirloom) == heirloom.size() ? "a deleted file" : "";
+  });
+  await(3 * Runbook::kBackupHold, [&] { return FindLeftover(*production_, *rack_); });
 }
 
 // ---- Parts of procedures ----
@@ -308,12 +352,23 @@ void Operator::OpenFile(FileClient* writer, const std::string& path) const {
     Violate("files", "cannot write " + path);
 }
 
+std::string Operator::OpenLog(bool partly_stored) {
+  std::string log = Concat(kFilesRoot, "/log-", world_->now().value);
+  if (partly_stored) users_.Put(log);
+  users_.Sync(log);
+  return log;
+}
+
+void Operator::AwaitClusterMarker() const {
+  if (world_->now() < marker_posted_) faults_.SleepUndisturbed(marker_posted_ - world_->now());
+}
+
 void Operator::LoseMasters() {
   // Nobody reads an idle replica, so its corruption first shows in the recovery.
   if (world_->faults().Has(FaultKind::kDataDiskRot)) {
     for (const auto& server : rack_->servers()) server->disk(0).Rot();
   }
-  if (world_->now() < marker_posted_) faults_.SleepUndisturbed(marker_posted_ - world_->now());
+  AwaitClusterMarker();
   production_->CutPower();
   users_.ConnectTo(rack_->site());
   replaced_.push_back(production_);
@@ -395,10 +450,7 @@ void Operator::Restart() {
 }
 
 void Operator::LoseDataServers() {
-  // The last block of a log is partly stored.
-  const std::string log = Concat(kFilesRoot, "/log-", world_->now().value);
-  users_.Put(log);
-  users_.Sync(log);
+  OpenLog(/*partly_stored=*/true);
   WorkAndNoteMoment();
   faults_.Excuse(FaultKind::kDataServerAbsent);
   rack_->LoseServers(&dice_);
@@ -765,7 +817,8 @@ void Operator::BuyTime() {
 
 // The cluster goes back to before a change of the retention, with the files of that time.
 void Operator::UndoLongerRetention() {
-  const WayBack before = promises_.all().back();
+  if (ListWaysBack(/*backups=*/false).empty()) WorkAndNoteMoment();
+  const WayBack before = ListWaysBack(/*backups=*/false).back();
   Duration& retention = mirror_->config.upload_limits.bucket.retention;
   retention = 3 * Runbook::kRetention;
   Restart();
@@ -782,6 +835,77 @@ void Operator::UndoLongerRetention() {
     retention = next;
     Restart();
   }
+}
+
+// Bytes that were synced at an earlier moment are then stored under a stamp that it does not know.
+void Operator::RecoverPipelines() {
+  const std::string log = OpenLog(dice_.Percent(50));
+  WorkAndNoteMoment();
+  users_.RecoverPipelines();
+  users_.Work();
+  if (dice_.Percent(50)) users_.Rewrite(log);
+  book_.AwaitSynced(production_);
+  if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) GoBack();
+}
+
+// The backup does not hold the object that an open file gets later.
+void Operator::RestoreAfterRewrite() {
+  const std::string log = OpenLog(dice_.Percent(50));
+  BackUp();
+  // Stamps that the data servers have reserved before the backup are still under its hold.
+  if (dice_.Percent(70)) ReconfigureDataServers();
+  users_.Rewrite(log);
+  Sleep(2 * kCleanupTime + (kind_ == Kind::kBucket ? Runbook::kRetention : 0));
+  if (!ListWaysBack(/*backups=*/true).empty()) Restore();
+}
+
+// An idle writer must go, unless its other server is frozen.
+void Operator::EvictWriters() {
+  users_.ConnectTo(rack_->site());
+  const Micros began = world_->now();
+  FileClient writer(&rack_->site(), "evicted");
+  const std::string path = Concat("/evicted-", began.value);
+  OpenFile(&writer, path);
+  const bool replicated = writer.StagingOf(path).servers.size() == 2;
+  const bool frozen = dice_.Percent(50);
+  const uint64_t evicting = dice_.Between(0, 1);
+  if (frozen) rack_->servers()[1 - evicting]->Pause(kCleanupTime);
+  Sleep(kCleanupTime - 3 * kSecond);
+  rack_->servers()[evicting]->EvictWriters();
+  Sleep(kCleanupTime / 2);
+  const bool stays = writer.Sync(path, "more").ok();
+  if (stays == frozen || !replicated || faults_.Excuses(began)) return;
+  Violate("pipeline", frozen ? "an eviction takes the last working replica from a writer"
+                             : "an eviction leaves a writer that could move");
+}
+
+// The first site cannot reach the mirror, but keeps its clients and its data servers.
+void Operator::FailOverToSecondSite() {
+  users_.ConnectTo(rack_->site());
+  FileClient writer(&rack_->site(), "left behind");
+  const std::string path = Concat("/left-behind-", world_->now().value);
+  OpenFile(&writer, path);
+  book_.AwaitSynced(production_);
+  AwaitClusterMarker();
+  production_->SetMirrorLink(false);
+  Deployment* const first = std::exchange(production_, book_.Load(mirror_, {}));
+  book_.EnableWrites(production_, mirror_);
+  Rack* const second_rack = book_.AddRack(production_);
+  faults_.SleepUndisturbed(kCleanupTime);
+  if (writer.Sync(path, "more").ok() || first->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok())
+    Violate("split-brain", "a site that was replaced acknowledges a write");
+  first->CutPower();
+  replaced_.push_back(first);
+  second_rack->Halt();
+  book_.Connect(rack_, production_);
+  // The masters give readers the second site's servers until those count as dead.
+  faults_.SleepUndisturbed(2 * kCleanupTime);
+}
+
+void Operator::ReconfigureDataServers() {
+  users_.ConnectTo(rack_->site());
+  rack_->Reconfigure(&dice_);
+  book_.AwaitReady(production_);
 }
 
 }  // namespace

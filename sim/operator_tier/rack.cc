@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "sim/blocks/draw_settings.h"
+
 namespace jfs::sim {
 namespace {
 
@@ -43,6 +45,13 @@ void Rack::LoseServers(Dice* dice) {
                      FaultPeriods::kGoneTimeout + FaultPeriods::kLongestFault);
     }
   }
+}
+
+void Rack::Reconfigure(Dice* dice) {
+  DrawCache(dice, &site_);
+  DrawBufferSizes(dice, &site_.options);
+  site_.options.page_rows = static_cast<uint32_t>(dice->Between(1, 30));
+  CutPower(kSecond);
 }
 
 void Rack::Halt() {

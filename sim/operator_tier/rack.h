@@ -28,6 +28,8 @@ class Rack final : private MasterNetwork {
   void CutPower(Duration down);
   // Drains each server, and replaces its machine if that is called safe.
   void ReplaceServers();
+  // Restarts the servers with other settings, which may include a cache.
+  void Reconfigure(Dice* dice);
   void Halt();
 
   uint64_t number() const { return number_; }

@@ -52,12 +52,7 @@ void Users::Work() {
     if (!client_->Writes(path) || dice_->Percent(50)) Close(path);
     if (!files_.contains(path) && dice_->Percent(50))
       ConcatToNew(Concat(kFilesRoot, "/f", dice_->Between(0, 4)), path);
-    if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) {
-      FileRecord& file = files_[path];
-      file.closed_bytes = dice_->Between(kLeastBytes, file.synced.size());
-      file.synced.resize(file.closed_bytes);
-      ExpectDone(client_->Truncate(path, file.closed_bytes), "truncate", path);
-    }
+    if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) Truncate(path);
     Sync(path);
     if (dice_->Percent(25)) ChangeSnapshot();
     // The next snapshot continues what this one has stored of the file.
@@ -152,15 +147,14 @@ void Users::Close(const std::string& path) {
   FileRecord& file = files_[path];
   const bool recovers = !client_->Writes(path);
   // Until its lease is recovered, the file may be unreadable, but must not show other bytes.
-  const std::string early =
-      recovers && !file.staging.given_up ? client_->Read(path).value_or("") : "";
+  const std::string early = recovers ? client_->Read(path).value_or("") : "";
   if (!Agree(early, file.synced)) {
     Violate("open-files", path + " shows other bytes before its lease is recovered");
   }
   ExpectDone(RetryWrite(path, [&] { return client_->Close(path); }), "close", path);
   if (recovers || file.staging.MayBeLost()) {
     const std::string read = ReadAtLeast(path, file.Owed());
-    if (!file.staging.given_up && !Agree(read, file.synced))
+    if (!Agree(read, file.synced))
       Violate("open-files", path + " has other bytes in place of lost ones");
     file.synced = read;
   }
@@ -179,6 +173,31 @@ void Users::ConcatToNew(const std::string& source, const std::string& target) {
 void Users::Put(const std::string& path) {
   Sync(path);
   Close(path);
+}
+
+void Users::Truncate(const std::string& path) {
+  FileRecord& file = files_[path];
+  file.closed_bytes = dice_->Between(kLeastBytes, file.synced.size());
+  file.synced.resize(file.closed_bytes);
+  ExpectDone(client_->Truncate(path, file.closed_bytes), "truncate", path);
+}
+
+void Users::Rewrite(const std::string& path) {
+  Close(path);
+  if (!files_.contains(path)) return;
+  Truncate(path);
+  Put(path);
+}
+
+void Users::RecoverPipelines() {
+  for (const auto& one : files_) {
+    const std::string& path = one.first;
+    // After an error, the file stays open without a writer.
+    const auto recover = [&] {
+      return client_->Writes(path) ? client_->RecoverPipeline(path) : absl::OkStatus();
+    };
+    ExpectDone(RetryWrite(path, recover), "recover the pipeline of", path);
+  }
 }
 
 void Users::Delete(const std::string& path) {

@@ -51,7 +51,11 @@ class Users {
   void Put(const std::string& path);
   // The same, but the file stays open.
   void Sync(const std::string& path);
+  // Closes a file, truncates it, and appends other bytes, unless it has been lost.
+  void Rewrite(const std::string& path);
   void Delete(const std::string& path);
+  // The writers get new generation stamps, as after the failure of a data server.
+  void RecoverPipelines();
   // Recovers the lease of each open file, and appends to it. Returns the earlier records of those
   // that have lost synced bytes.
   FileRecords ResumeAll();
@@ -72,6 +76,8 @@ class Users {
   // Closes a file after a failed write, and reads what has become of it.
   void ResolveWrite(const std::string& path, const std::string& bytes);
   void Close(const std::string& path);
+  // REQUIRES: it is closed.
+  void Truncate(const std::string& path);
   // Makes a new file of another one, if that exists.
   void ConcatToNew(const std::string& source, const std::string& target);
   // Repeat the call while faults excuse its errors. NotFound is final.

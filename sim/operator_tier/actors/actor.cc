@@ -38,6 +38,10 @@ void Production::MakeSnapshottable(const std::string& directory) const {
   Require(ns::AllowSnapshots{directory});
 }
 
+ns::SnapshotList::One Production::DescribeSnapshot(const std::string& directory) const {
+  return std::get<ns::SnapshotList>(Require(ns::ListSnapshots{directory})).snapshots.at(0);
+}
+
 void Production::DeleteSnapshots(const std::string& directory) const {
   for (const std::string& name : List(directory + "/.snapshot"))
     Call(ns::DeleteSnapshot{directory, name});

@@ -18,6 +18,7 @@ struct Production {
   Deployment& masters;
   const Site& site;
   const FaultPeriods& faults;
+  bool& clock_stepped;  // set it, because the mirror may then refuse a time
 
   ns::Reply Call(const MasterGroup::Plan& call) const;
   // Also throws if the call is refused.
@@ -25,6 +26,8 @@ struct Production {
   // Returns the names in a directory, or none if it does not exist.
   std::set<std::string> List(const std::string& directory) const;
   void MakeSnapshottable(const std::string& directory) const;
+  // REQUIRES: the directory has exactly one.
+  ns::SnapshotList::One DescribeSnapshot(const std::string& directory) const;
   // A schedule may have taken another snapshot by the time that this returns.
   void DeleteSnapshots(const std::string& directory) const;
 };
@@ -41,7 +44,7 @@ class Actor {
 // The home directory that actors share, so that their features meet.
 inline constexpr char kActorHome[] = "/user/ann";
 
-// Keeps a snapshot schedule, which must go on taking snapshots.
+// Keeps a snapshot schedule, which must go on taking snapshots, but not with each clock step.
 std::unique_ptr<Actor> MakeScheduleActor();
 // Moves any directory of kActorHome to the trash, which must then be emptied.
 std::unique_ptr<Actor> MakeTrashActor();
@@ -55,6 +58,9 @@ std::unique_ptr<Actor> MakeCycleActor();
 std::unique_ptr<Actor> MakeFloodActor();
 // Corrupts an object, which the scrub or a reader must report, and later repairs it.
 std::unique_ptr<Actor> MakeCorruptionActor();
+// Reports lengths for more files than a snapshot can capture, which must cost no other user's
+// bytes.
+std::unique_ptr<Actor> MakeCaptureActor();
 
 }  // namespace jfs::sim
 

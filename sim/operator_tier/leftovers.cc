@@ -1,0 +1,69 @@
+#include "sim/operator_tier/leftovers.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <variant>
+
+#include "core/base/concat.h"
+#include "core/blocks/object_format.h"
+#include "core/blocks/ownership.h"
+#include "core/ns/rows/keys.h"
+
+namespace jfs::sim {
+namespace {
+
+std::string FindLeftoverRow(const Deployment& masters) {
+  using enum ns::Prefix;
+  const kv::MemoryStore::Map& rows = masters.rows();
+  for (const ns::Prefix prefix : {kBlock, kFilePlace, kDeadObject, kSavedRow, kKeptExtent,
+                                  kKeptNames, kKeptIndex, kCapture, kStoredCapture}) {
+    const auto row = rows.lower_bound(ns::PrefixOf(prefix));
+    if (row != rows.end() && row->first.starts_with(ns::PrefixOf(prefix)))
+      return "the row " + ns::KeyText(row->first);
+  }
+  const ns::Namespace::FaultCounts faults = masters.state().block_faults();
+  return faults.missing + faults.corrupt > 0 ? "the mark of a lost object" : "";
+}
+
+std::string FindLeftoverObject(const Deployment& masters, const BlockStore& store) {
+  const std::string volume = masters.state().volumes().front().id;
+  // Drills and copies may have the lineage of production, unless that is the first cluster.
+  const uint16_t lineage = masters.state().position().lineage();
+  std::set<ns::BlockId> with_objects;
+  for (const auto& [name, bytes] : store.objects()) {
+    if (const auto id = blocks::ParseObjectName(volume, name)) with_objects.insert(id->block);
+  }
+  for (const auto& [name, bytes] : store.objects()) {
+    std::optional<blocks::ObjectId> id = blocks::ParseCutMarkerName(volume, name);
+    if (id.has_value() && with_objects.contains(id->block)) continue;
+    if (!id.has_value()) id = blocks::ParseObjectName(volume, name);
+    if (id.has_value() && blocks::LineageOf(id->stamp) < std::max<uint16_t>(lineage, 2))
+      return "the object " + name;
+  }
+  return "";
+}
+
+}  // namespace
+
+void DeleteEverything(const Production& cluster) {
+  const auto list = std::get<ns::SnapshotList>(cluster.Require(ns::ListSnapshots{}));
+  for (const ns::SnapshotList::Root& root : list.roots) {
+    cluster.Require(ns::ScheduleSnapshots{root.path, {}});
+    cluster.DeleteSnapshots(root.path);
+  }
+  for (const std::string& name : cluster.List("/")) cluster.Require(ns::Delete{"/" + name, true});
+}
+
+std::string FindLeftover(const Deployment& masters, const Rack& rack) {
+  if (std::string row = FindLeftoverRow(masters); !row.empty()) return row;
+  for (const auto& server : rack.servers()) {
+    const std::optional<blocks::DataServerInfo> self = server->DescribeIfCalm();
+    if (self.has_value() && self->open_blocks > 0) return Concat("a replica on ", self->id);
+  }
+  // Only the orphan search finds what crashes and ways back have left.
+  if (rack.site().options.orphan_interval == 0) return "";
+  return FindLeftoverObject(masters, *rack.site().store);
+}
+
+}  // namespace jfs::sim
