@@ -27,12 +27,14 @@ std::string BlockContent(ns::BlockId block, const std::string& holder, uint64_t 
 void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& reply) {
   const auto end = [&](const auto& op, bool forced) {
     if (reply.code == ns::Code::kOk) End(op.block, op.object, forced);
-    if (reply.code != ns::Code::kBlockNotWritten || !op.object.exists()) return;
+    if (!op.object.exists()) return;
+    if (reply.code == ns::Code::kOk) reported_.push_back({op.block, op.object.stamp});
+    if (reply.code != ns::Code::kBlockNotWritten) return;
     probes_->Hit(Probe::kStoresRefused);
     // A block of an earlier lineage may be needed there, or was moved by a concat unseen here.
     const bool own = blocks::LineageOf(op.block) == reply.position.lineage() &&
                      blocks::LineageOf(op.object.stamp) == reply.position.lineage();
-    if (own && op.block > moved_through_) refused_.push_back({op.block, op.object.stamp});
+    if (own && op.block > moved_through_) reported_.push_back({op.block, op.object.stamp});
   };
   if (const auto* store = std::get_if<ns::StoreBlock>(&operation)) end(*store, false);
   if (const auto* ended = std::get_if<ns::EndBlockRecovery>(&operation)) end(*ended, ended->forced);

@@ -76,8 +76,9 @@ class ContentOracle {
   // `files` are those of the server's staging disk, by their names.
   void CheckLostAndFound(const std::string& server,
                          const std::map<std::string, std::string>& files) const;
-  // Returns the objects that the masters have refused, and must have noted as garbage.
-  const std::vector<blocks::ObjectId>& refused() const { return refused_; }
+  // Returns the objects that the masters have accepted or refused. Each must be in use, noted as
+  // garbage, or deleted.
+  const std::vector<blocks::ObjectId>& reported() const { return reported_; }
 
  private:
   // The time in which one holder writes a block.
@@ -115,7 +116,7 @@ class ContentOracle {
   std::map<ns::BlockId, std::vector<Epoch>> epochs_;
   std::map<std::string, Tick> restarts_;
   std::set<std::pair<std::string, ns::BlockId>> corrupt_;
-  std::vector<blocks::ObjectId> refused_;
+  std::vector<blocks::ObjectId> reported_;
   ns::BlockId moved_through_ = 0;  // a concat may have moved the blocks up to this one
 };
 

@@ -37,6 +37,7 @@ class ContentWriter {
   // ---- The steps of a writer. After an error, the file is left as it is. ----
 
   absl::Status Create(const std::string& path, uint32_t replication);
+  absl::Status Append(const std::string& path, bool new_block);
   absl::Status AddBlock();
   // Fills the last block up to `bytes`. Aborted: the block has been abandoned.
   absl::Status Fill(uint64_t bytes, bool ends, bool fan_out);
@@ -46,7 +47,6 @@ class ContentWriter {
   const BlockStreamer::Job& job() const { return job_; }
 
  private:
-  absl::Status Append(const std::string& path, bool new_block);
   absl::Status GrowLikeALog(const std::string& path);
   bool Exists(const std::string& path) const;
   absl::Status WriteFile(const std::string& path, bool appends, bool own_file);

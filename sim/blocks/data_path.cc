@@ -70,8 +70,22 @@ void RollUnderWriter(Site* site, uint64_t number,
                      Threads* threads) {
   for (const auto& server : servers) server->Drain(false, 10 * kSecond);
   ContentWriter writer(site, number);
-  if (!writer.Create("/rolled", 3).ok() || !writer.AddBlock().ok())
-    Violate("liveness", "a writer gets no block");
+  const auto expect = [](const absl::Status& done) {
+    if (!done.ok()) Violate("liveness", Concat("without faults, a write fails: ", done.message()));
+  };
+  expect(writer.Create("/rolled", 3));
+  expect(writer.AddBlock());
+  // After an append, the replicas that move lack the beginning of the block.
+  if (dice->Percent(50)) {
+    expect(writer.Fill(dice->Between(1, 5'000), /*ends=*/true, /*fan_out=*/false));
+    expect(writer.Complete());
+    Sleep(kSecond);
+    for (const auto& server : servers) {
+      if (server->DescribeIfCalm().value_or(blocks::DataServerInfo()).open_blocks > 0)
+        Violate("garbage", "a replica outlasts the end of its block");
+    }
+    expect(writer.Append("/rolled", /*new_block=*/false));
+  }
   const auto rolling = std::make_shared<bool>(true);
   threads->Spawn([&servers, dice, rolling] {
     for (const auto& server : servers) {
@@ -313,13 +327,13 @@ void DataPath::CheckAtRest() {
     Violate("blocks", "an object is reported as missing, but none is");
   }
   const NamedObjects known = FindObjects(masters_->rows());
-  for (const blocks::ObjectId& refused : oracle_.refused()) {
-    const std::string name = blocks::ObjectName(masters_->state().volumes().front().id, refused);
+  for (const blocks::ObjectId& object : oracle_.reported()) {
+    const std::string name = blocks::ObjectName(masters_->state().volumes().front().id, object);
     if (known.needed.contains(name) || known.dead.contains(name) || site_.store->WasDeleted(name)) {
       continue;
     }
     Violate("garbage",
-            Concat("nobody will delete object ", name, ", which the masters have refused"));
+            Concat("nobody will delete object ", name, ", which was reported to the masters"));
   }
 }
 

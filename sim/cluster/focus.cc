@@ -132,7 +132,7 @@ void FitToJournal(Random& random, RunConfig& config) {
 }
 
 void FitToPipeline(Random& random, RunConfig& config) {
-  config.data_servers = static_cast<int>(random.Between(1, 3));
+  config.data_servers = static_cast<int>(random.Between(1, 4));
   config.content_writers = random.Chance(1, 4) ? 2 : 1;
   config.content_readers = random.Between(0, 1);
   config.own_files = random.Chance(3, 4);

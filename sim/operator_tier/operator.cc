@@ -904,6 +904,7 @@ void Operator::FailOverToSecondSite() {
 
 void Operator::ReconfigureDataServers() {
   users_.ConnectTo(rack_->site());
+  if (Slips(" without the store's mount")) rack_->StartWithoutStore(kCleanupTime);
   rack_->Reconfigure(&dice_);
   book_.AwaitReady(production_);
 }

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <utility>
 
 #include "sim/blocks/draw_settings.h"
+#include "sim/oracle/violation.h"
 
 namespace jfs::sim {
 namespace {
@@ -14,7 +16,10 @@ constexpr char kOwnSite[] = "masters", kFormerSite[] = "former";
 }  // namespace
 
 Rack::Rack(Site site, Deployment* masters, uint64_t number)
-    : number_(number), unused_(site.world, site.probes, site.store, {}), site_(std::move(site)) {
+    : number_(number),
+      unused_(site.world, site.probes, site.store, {}),
+      empty_store_(site.world, site.probes, {}),
+      site_(std::move(site)) {
   site_.oracle = &unused_;
   site_.network = this;
   ConnectTo(masters);
@@ -51,6 +56,20 @@ void Rack::Reconfigure(Dice* dice) {
   DrawCache(dice, &site_);
   DrawBufferSizes(dice, &site_.options);
   site_.options.page_rows = static_cast<uint32_t>(dice->Between(1, 30));
+  CutPower(kSecond);
+}
+
+void Rack::StartWithoutStore(Duration time) {
+  empty_store_.MoveTo(site_.store->uri());
+  BlockStore* const store = std::exchange(site_.store, &empty_store_);
+  CutPower(kSecond);
+  Sleep(time);
+  for (const auto& server : servers_) {
+    const std::optional<blocks::DataServerInfo> self = server->DescribeIfCalm();
+    if ((self.has_value() && self->ready) || !empty_store_.objects().empty())
+      Violate("blocks", "a data server takes an empty store for that of its cluster");
+  }
+  site_.store = store;
   CutPower(kSecond);
 }
 

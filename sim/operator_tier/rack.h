@@ -30,6 +30,9 @@ class Rack final : private MasterNetwork {
   void ReplaceServers();
   // Restarts the servers with other settings, which may include a cache.
   void Reconfigure(Dice* dice);
+  // Restarts them for a while with an empty store at the same address, as if a share were not
+  // mounted. Throws a Violation if they take it for theirs.
+  void StartWithoutStore(Duration time);
   void Halt();
 
   uint64_t number() const { return number_; }
@@ -52,6 +55,7 @@ class Rack final : private MasterNetwork {
   Deployment* former_ = nullptr;
   const uint64_t number_;
   ContentOracle unused_;  // it hears of no writer
+  BlockStore empty_store_;
   Site site_;
   std::vector<std::unique_ptr<DataServer>> servers_;
   Threads admin_{site_.world};
