@@ -157,7 +157,8 @@ class WriteSetup {
     if (block.object.bytes <= request_.min_bytes ||
         block.generation_stamp > request_.generation_stamp)
       return absl::OkStatus();
-    return PutCutMarker(volume_, block.id, block.generation_stamp);
+    // The stamp is that of the truncation. A state that has it may lack only the writer's new one.
+    return PutCutMarker(volume_, block.id, block.generation_stamp - 1);
   }
 
   absl::Status AskMasters() {

@@ -137,6 +137,7 @@ class Operator {
   void EvictWriters();
   void FailOverToSecondSite();
   void ReconfigureDataServers();
+  void RecoverAmidAppend();
 
   World* const world_;
   Probes* const probes_;
@@ -191,7 +192,8 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"restore after a rewrite", true, &Operator::RestoreAfterRewrite},
           {"evict writers", true, &Operator::EvictWriters},
           {"fail over to a second site", mirror, &Operator::FailOverToSecondSite},
-          {"reconfigure the data servers", true, &Operator::ReconfigureDataServers}};
+          {"reconfigure the data servers", true, &Operator::ReconfigureDataServers},
+          {"recover amid an append", mirror, &Operator::RecoverAmidAppend}};
 }
 
 void Operator::Run() {
@@ -907,6 +909,32 @@ void Operator::ReconfigureDataServers() {
   if (Slips(" without the store's mount")) rack_->StartWithoutStore(kCleanupTime);
   rack_->Reconfigure(&dice_);
   book_.AwaitReady(production_);
+}
+
+// The mirror may end between any two calls of the writer.
+void Operator::RecoverAmidAppend() {
+  FileClient writer(&rack_->site(), "appender");
+  const std::string path = Concat("/appended-", world_->now().value);
+  const std::string more = BlockContent(world_->now().value, path, 0, 100);
+  OpenFile(&writer, path);
+  if (!writer.Close(path).ok() || (dice_.Percent(50) && !writer.Truncate(path, 5).ok())) return;
+  book_.AwaitSynced(production_);
+  // A pause of the data servers gives the mirror time for the first calls.
+  const Duration pause = dice_.Between(0, 2 * kSecond);
+  for (const auto& server : rack_->servers()) server->Pause(pause);
+  world_->After(dice_.Between(0, pause + kSecond / 4),
+                [masters = production_] { masters->SetMirrorLink(false); });
+  const bool synced = writer.Sync(path, more).ok();
+  const Staging staging = synced ? writer.StagingOf(path) : Staging();
+  (void)writer.Close(path);
+  Sleep(kCleanupTime);
+  Recover();
+  absl::StatusOr<std::string> read;
+  faults_.Retry([&] { return writer.Close(path).ok() && (read = writer.Read(path)).ok(); });
+  faults_.SleepUndisturbed(2 * kCleanupTime);
+  const bool kept = read.value_or("").ends_with(more) || rack_->Has(more, /*anywhere=*/true);
+  if (synced && !kept && !staging.MayBeLost())
+    Violate("open-files", "a synced append is neither in its file nor in lost+found");
 }
 
 }  // namespace
