@@ -181,8 +181,10 @@ def test_only_live_data_stays(check, option, cluster, connect):
         return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file()}
 
     minutes = option("retention", 0)
+    # The orphan search deletes the cut markers, but must not do the work of garbage collection.
+    settings = ["storage.gc.interval-seconds=1", "storage.orphan-search.hours=3s", "storage.orphan-search.max-percent=0"]
     client = connect(cluster.start("namespace.gc.delay-seconds=1", f"namespace.mirror.retention-minutes={minutes}", data_servers=1,
-                                   data_settings=["storage.gc.interval-seconds=1"], flags=["--mirror-dir"] * (minutes > 0)))
+                                   data_settings=settings, flags=["--mirror-dir"] * (minutes > 0)))
     patience = 120 + 240 * minutes
     client.write(f"{HERE}/live/file", BLOCK + 1)
     live, contents = objects(), client("tree", f"{HERE}/live")

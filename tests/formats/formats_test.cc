@@ -651,7 +651,7 @@ TEST(FormatsTest, CallsOfDataServers) {
   found.policy = kPolicy;
   found.captured_bytes = 600;
   const blocks::RecoveryTask task = {kBlockState, blocks::RecoveryTask::Action::kStore, 700, true};
-  const std::vector<MasterResponse::Value> values = {
+  std::vector<MasterResponse::Value> values = {
       std::monostate(),
       kVolumes,
       kVolume,
@@ -664,8 +664,10 @@ TEST(FormatsTest, CallsOfDataServers) {
       Captures{{kCapture}, "next"}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   const ClusterMode mode = {ClusterMode::Kind::kSafeMode, 4, 1010, true, true};
-  for (const MasterResponse::Value& value : values) {
-    samples.push_back({absl::StrCat("response.", value.index()),
+  values.emplace_back(Tasks{.recoveries = {}, .silent_servers = {"a", "b"}});
+  for (size_t i = 0; i < values.size(); ++i) {
+    const MasterResponse::Value& value = values[i];
+    samples.push_back({absl::StrCat("response.", value.index(), i == value.index() ? "" : ".later"),
                        blocks::EncodeMasterResponse({{300}, value, mode, 1009, {200}}),
                        [](std::string_view bytes) {
                          const auto response = blocks::DecodeMasterResponse(bytes);
