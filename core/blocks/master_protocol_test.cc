@@ -86,7 +86,6 @@ TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
       ns::NewStamps{1, 2},
       state,
       Tasks{{{state, RecoveryTask::Action::kStore, 1, true}}, 2, {3}, {{4, 5}}, {{6, 7}}},
-      Tasks{.recoveries = {}, .silent_servers = {"a", "b"}},
       ns::DeadObjects{{{kDead, kObject}}, kDead, true, true, 1, 2},
       ns::UsedObjects{{{1, 2, 3, kObject}}, "next", {4}, {5}},
       ns::BlockFaults{{{1, 2, "/f", state.block, ns::BlockFault::kIncomplete}}, 3},
