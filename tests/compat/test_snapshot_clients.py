@@ -178,13 +178,12 @@ def test_a_stream_outlasts_recovery_mode(check, cluster, connect):
 
 def test_only_live_data_stays(check, option, cluster, connect):
     def objects():
-        return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file()}
+        # Cut markers are empty, and stay until the orphan search, which runs at most once an hour.
+        return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file() and not path.name.endswith("_cut")}
 
     minutes = option("retention", 0)
-    # The orphan search deletes the cut markers, but must not do the work of garbage collection.
-    settings = ["storage.gc.interval-seconds=1", "storage.orphan-search.hours=3s", "storage.orphan-search.max-percent=0"]
     client = connect(cluster.start("namespace.gc.delay-seconds=1", f"namespace.mirror.retention-minutes={minutes}", data_servers=1,
-                                   data_settings=settings, flags=["--mirror-dir"] * (minutes > 0)))
+                                   data_settings=["storage.gc.interval-seconds=1"], flags=["--mirror-dir"] * (minutes > 0)))
     patience = 120 + 240 * minutes
     client.write(f"{HERE}/live/file", BLOCK + 1)
     live, contents = objects(), client("tree", f"{HERE}/live")

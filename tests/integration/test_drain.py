@@ -105,7 +105,9 @@ def test_going_back_to_before_a_forced_recovery(check, cluster, tell, end):
 
 
 def test_restoring_a_backup_from_before_a_truncation(check, work, cluster, tell):
-    cluster.start("namespace.gc.delay-seconds=1", masters=1, data_servers=1, data_settings=["storage.gc.interval-seconds=1"])
+    # The last recovery has to wait for the data server whose disk is wiped.
+    cluster.start("namespace.gc.delay-seconds=1", "namespace.data-server.gone-seconds=30", masters=1, data_servers=1,
+                  data_settings=["storage.gc.interval-seconds=1"])
     nameraft = lambda *words: run(cluster.bin / "jindo", *words, "--conf", cluster.conf).must()
     objects = lambda: {one for one in (cluster.directory / "blocks").glob("*/??/*_*") if not one.name.endswith("_cut")}
     synced, later = (os.urandom(700).hex() for _ in range(2))
