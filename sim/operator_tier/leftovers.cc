@@ -59,7 +59,9 @@ std::string FindLeftover(const Deployment& masters, const Rack& rack) {
   if (std::string row = FindLeftoverRow(masters); !row.empty()) return row;
   for (const auto& server : rack.servers()) {
     const std::optional<blocks::DataServerInfo> self = server->DescribeIfCalm();
-    if (self.has_value() && self->open_blocks > 0) return Concat("a replica on ", self->id);
+    // Here, a connection whose other end is gone outlasts the run: see the rack's packet timeout.
+    if (self.has_value() && self->open_blocks > self->written_blocks)
+      return Concat("a replica on ", self->id);
   }
   // Only the orphan search finds what crashes and ways back have left.
   if (rack.site().options.orphan_interval == 0) return "";

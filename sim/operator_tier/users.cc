@@ -97,7 +97,7 @@ void Users::ChangeSnapshot() {
   for (const auto& [path, file] : FileRecords(files_)) {
     if (path.starts_with(SnapshotPath())) continue;
     const std::string copy = SnapshotPath(name) + path.substr(path.rfind('/'));
-    files_[path].in_snapshot = true;
+    files_[path].in_snapshot = files_[path].reported = true;
     files_[copy] = {.synced = file.synced,
                     .closed_bytes = file.synced.size(),
                     .unstored = file.open(),
@@ -190,8 +190,9 @@ void Users::Rewrite(const std::string& path) {
 }
 
 void Users::RecoverPipelines() {
-  for (const auto& one : files_) {
+  for (auto& one : files_) {
     const std::string& path = one.first;
+    one.second.reported |= client_->Writes(path);
     // After an error, the file stays open without a writer.
     const auto recover = [&] {
       return client_->Writes(path) ? client_->RecoverPipeline(path) : absl::OkStatus();
@@ -300,8 +301,8 @@ void Users::VerifyStoredBytes(const std::string& path, const FileRecord& file) c
 void Users::VerifyReadOnly() const {
   Verify();
   for (const auto& [path, file] : files_) {
-    // Its length was reported for a snapshot, and a clone has only the stored bytes.
-    if (file.open() && file.in_snapshot && !Read(path).ok()) {
+    // A clone has only the stored bytes.
+    if (file.open() && file.reported && !Read(path).ok()) {
       VerifyStoredBytes(path, {.synced = file.synced, .stored_bytes = file.closed_bytes});
       continue;
     }

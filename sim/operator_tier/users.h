@@ -17,6 +17,7 @@ struct FileRecord {
   std::string synced;
   size_t closed_bytes = 0;   // its length when it was last closed
   bool in_snapshot = false;  // it has been in one
+  bool reported = false;     // a snapshot or a pipeline recovery has told the masters its length
   bool unstored = false;     // a path in a snapshot, whose bytes only data servers may have
   size_t stored_bytes = 0;   // of such a path: the store has at least these
   Staging staging = {};      // of an open file or an unstored path
