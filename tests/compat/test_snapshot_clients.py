@@ -178,7 +178,7 @@ def test_a_stream_outlasts_recovery_mode(check, cluster, connect):
 
 def test_only_live_data_stays(check, option, cluster, connect):
     def objects():
-        # Cut markers are empty, and stay until the orphan search, which runs at most once an hour.
+        # Cut markers have no file data, and stay until the orphan search, which runs at most once an hour.
         return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file() and not path.name.endswith("_cut")}
 
     minutes = option("retention", 0)
