@@ -62,15 +62,15 @@ uint64_t SnapshotLimit(const State& state) {
                             SnapshotTable::kMaxSnapshots - state.snapshots.size());
 }
 
-// Returns the open files below `root` that have synced bytes. The owners of their directories take
-// turns, so the end of the list has only the files of those who have the most.
+// Returns the open files below `root` that have synced bytes. Their owners take turns, so the
+// end of the list has only the files of those who have the most.
 std::vector<InodeId> ListSyncedFiles(Transaction* tx, const Directory* root) {
   const OpenFiles& open = tx->state().open_files;
   std::map<std::string_view, uint64_t> turns;
   std::vector<std::pair<uint64_t, InodeId>> by_turn;
-  for (const InodeId id : open.synced()) {
+  for (const auto& [id, owner] : open.synced()) {
     const Directory* const parent = tx->tree().FindCached(open.Find(id)->record.directory);
-    if (tx->tree().IsAtOrUnder(parent, root)) by_turn.emplace_back(turns[parent->owner]++, id);
+    if (tx->tree().IsAtOrUnder(parent, root)) by_turn.emplace_back(turns[owner]++, id);
   }
   std::ranges::sort(by_turn);
   std::vector<InodeId> files;

@@ -219,7 +219,7 @@ void OpenFiles::NoteEntry(InodeId id, const FileRecord& file) {
   recovering_.erase(id);
   synced_.erase(id);
   if (file.recovering) recovering_.insert(id);
-  if (file.open_block_bytes.value_or(0) > 0 && !file.writer.empty()) synced_.insert(id);
+  if (file.open_block_bytes.value_or(0) > 0 && !file.writer.empty()) synced_[id] = file.owner;
 }
 
 void OpenFiles::SetOpenBlock(InodeId id, BlockId block) {

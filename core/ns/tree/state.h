@@ -58,8 +58,9 @@ class OpenFiles {
   void Remove(InodeId id, RowWriter* rows);
   // Notes what the entry says about the last block. It is not a part of the row.
   void NoteEntry(InodeId id, const FileRecord& file);
-  // The files whose last block has known bytes and is being written by data servers.
-  const std::set<InodeId>& synced() const { return synced_; }
+  // The files whose last block has known bytes and is being written by data servers, with their
+  // owners.
+  const std::map<InodeId, std::string>& synced() const { return synced_; }
   // The files that wait for the recovery of their last block.
   const std::set<InodeId>& recovering() const { return recovering_; }
   // Notes that a block was opened at the end of the file. It is not a part of the row either.
@@ -87,7 +88,8 @@ class OpenFiles {
   std::map<InodeId, File> files_;
   std::map<std::string, Lease> by_holder_;
   std::map<InodeId, uint64_t> by_directory_;  // how many files each has
-  std::set<InodeId> recovering_, synced_;
+  std::set<InodeId> recovering_;
+  std::map<InodeId, std::string> synced_;
   std::map<InodeId, BlockId> open_blocks_;
   std::map<BlockId, InodeId> by_block_;
 };

@@ -18,7 +18,6 @@ class CaptureActor final : public Actor {
     const std::string root = Concat("/shared-", began.value);
     cluster.MakeSnapshottable(root);
     cluster.Require(ns::Mkdirs{root + "/mallory"});
-    cluster.Require(ns::SetOwner{root + "/mallory", "mallory", {}});
     for (uint64_t left = std::min(LimitOf(Knob::kCaptures), 48u); left > 0; --left)
       ReportFalseBytes(cluster, Concat(root, "/mallory/", left));
 
@@ -30,6 +29,7 @@ class CaptureActor final : public Actor {
     const bool written = client.Sync(log, stored).ok() && client.Close(log).ok() &&
                          client.Sync(log, bytes.substr(stored.size())).ok() &&
                          client.Sync(root + "/victim", bytes).ok() && client.ReportLengths().ok();
+    cluster.Call(ns::SetOwner{log, "mallory", {}});
     const std::string snapshot =
         std::get<ns::NewSnapshot>(cluster.Require(ns::CreateSnapshot{root, "only"})).path;
     if (written) {
@@ -51,6 +51,7 @@ class CaptureActor final : public Actor {
   static void ReportFalseBytes(const Production& cluster, const std::string& path) {
     const ns::Create create{.path = path, .client_name = "mallory"};
     const ns::InodeId file = std::get<ns::FileStatus>(cluster.Require(create)).id;
+    cluster.Require(ns::SetOwner{path, "mallory", {}});
     cluster.Require(ns::AddBlock{path, "mallory", file, {}, 1, "nowhere"});
     cluster.Require(ns::Fsync{path, "mallory", file, 100});
   }
