@@ -350,4 +350,7 @@ JFS_NS_CODE(kNotCopiedYet, 213, kIoException,
             "{0} has not been copied from {1} yet")
 JFS_NS_CODE(kMigrationRefused, 214, kIoException, "{0}")
 JFS_NS_CODE(kMigrationWaits, 215, "org.apache.hadoop.ipc.RetriableException", "{0}")
+// Limits that HDFS does not have.
+JFS_NS_CODE(kMovedTooOften, 216, kSnapshotException,
+            "Cannot move {0}: it has left and re-entered the existing snapshots {1} times. Delete older snapshots, or copy it")
 // clang-format on

@@ -44,7 +44,7 @@ Reply AsSent(Reply refused, const std::string& path) {
 }
 
 // Checks one source, in HDFS's order. `sent` is its path as the client sent it.
-std::optional<Reply> CheckSource(const State& state, const FileAt& target, const FileAt& source,
+std::optional<Reply> CheckSource(Transaction* tx, const FileAt& target, const FileAt& source,
                                  const std::string& sent) {
   const FileRecord& to = target.file->record.file;
   const FileRecord& from = source.file->record.file;
@@ -52,11 +52,11 @@ std::optional<Reply> CheckSource(const State& state, const FileAt& target, const
     return Refuse(Code::kConcatOtherDirectory, {sent, target.path});
   }
   // Snapshots find their objects by the file and index at which they have them.
-  if (!state.snapshots.SnapshotSetOf(source.parent, from).empty())
+  if (!tx->SnapshotSetOf(source.parent, from).empty())
     return Refuse(Code::kConcatInSnapshot, {sent});
   if (from.id == to.id) return Refuse(Code::kConcatOntoItself, {sent, target.path});
   // A migration drops empty blocks.
-  if (from.open || (from.block_count == 0 && !state.IsMigrating(source.parent)))
+  if (from.open || (from.block_count == 0 && !tx->state().IsMigrating(source.parent)))
     return Refuse(Code::kConcatSourceUnfit, {sent});
   if (from.block_size > to.block_size) {
     return Refuse(Code::kConcatBlockSize,
@@ -123,7 +123,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
   for (const std::string& path : op.sources) {
     FileAt& source = sources.emplace_back();
     JFS_RETURN_IF_REFUSED(FindSource(tx, call, path, &source));
-    JFS_RETURN_IF_REFUSED(CheckSource(tx->state(), target, source, path));
+    JFS_RETURN_IF_REFUSED(CheckSource(tx, target, source, path));
     const FileRecord& from = source.file->record.file;
     blocks += from.block_count;
     const int64_t more =

@@ -12,6 +12,7 @@
 #include "core/ns/tree/resolve.h"
 #include "core/ns/tree/subtree_check.h"
 #include "core/ns/tree/tree_changes.h"
+#include "core/ns/tree/xattr_rows.h"
 #include "core/ns/tree/zones.h"
 
 namespace jfs::ns {
@@ -31,6 +32,18 @@ uint64_t LevelsBelow(const Directory& directory) {
                             kMaxNewDepth + directory.features().extra_levels);
 }
 
+// A move that changes which snapshots would contain an inode stores those that do in its row.
+bool StoresTooManyRanges(const State& state, const Resolved& source, const Directory* to) {
+  if (!state.HasVersion(kVersion050)) return false;
+  const SnapshotTrace& trace =
+      source.is_file() ? source.file->record.file.trace : source.directory()->features().trace;
+  const auto set_in = [&](const Directory* parent) {
+    return state.snapshots.SnapshotSetIn(parent, InodeOf(source), trace);
+  };
+  const SnapshotSet before = set_in(source.parent());
+  return before.size() > SnapshotTable::kMaxRanges && set_in(to) != before;
+}
+
 // Checks the limits for the target's name, and the quotas for what moves there. A move within one
 // directory adds no entry to it. What moves within a directory with a quota was counted there
 // before.
@@ -46,6 +59,10 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
   if (source.is_directory() && target.path.depth() > source.path.depth() &&
       target.path.depth() + LevelsBelow(*source.directory()) > kMaxDepth) {
     return Refuse(Code::kTreeTooDeep, {target.path.text(), std::to_string(kMaxDepth)});
+  }
+  if (StoresTooManyRanges(state, source, target.parent())) {
+    return Refuse(Code::kMovedTooOften,
+                  {source.path.text(), std::to_string(SnapshotTable::kMaxRanges)});
   }
   const Usage moved = UsageOf(source);
   const Usage replaced =

@@ -313,6 +313,21 @@ TEST_F(SnapshotTest, OneDirectoryLeavesSnapshotsForTheOthers) {
   Do(CreateSnapshot{"/out", "a"});
 }
 
+TEST_F(SnapshotTest, RenamesBetweenSnapshotsAreLimitedUntilSomeAreDeleted) {
+  world_.Make("/d/f");
+  int rounds = 0;
+  for (; rounds < 2000; ++rounds) {
+    Take(absl::StrCat("in", rounds));
+    if (world_.Run(Rename2{"/d/f", "/out/f"}).code != Code::kOk) break;
+    Take(absl::StrCat("out", rounds));
+    Do(Rename2{"/out/f", "/d/f"});
+  }
+  EXPECT_EQ(rounds, 1000);
+  Do(Rename2{"/d/f", "/d/g"});
+  Drop("out0");
+  Do(Rename2{"/d/g", "/out/g"});
+}
+
 TEST_F(SnapshotTest, NoFloodPushesACallOutOfTheRetryCache) {
   Do(SetLimits{.retry_cache_bytes = 10'000});
   const std::string client(16, 'c');

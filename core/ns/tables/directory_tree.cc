@@ -200,6 +200,8 @@ void DirectoryTree::UpdateOwnTotals(Directory* directory, const RecursiveTotals&
 void DirectoryTree::WriteTotals(
     kv::WriteBatch* batch,
     absl::FunctionRef<void(const Directory&, const RecursiveTotals&)> before) {
+  // From the top down, for Transaction::SnapshotSetOf.
+  std::ranges::reverse(totals_dirty_);
   for (const InodeId id : totals_dirty_) {
     Directory* const directory = FindCached(id);
     if (directory == nullptr) continue;  // this entry removed it

@@ -5,9 +5,85 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace jfs::ns {
+namespace {
+
+// Collects the snapshots of an inode on the way up from it. A snapshot of an ancestor contains the
+// inode unless something on the way down was created or moved there after it.
+class SetCollector {
+ public:
+  explicit SetCollector(const SnapshotTable* table) : table_(*table) {}
+
+  void Pass(InodeId id, const SnapshotTrace& trace) {
+    Add(trace.snapshot_set);
+    since_ = std::max(since_, trace.moved);
+    youngest_ = std::max(youngest_, id);
+  }
+
+  // `is_current`: no snapshot was deleted since the set was collected.
+  void Add(std::span<const SnapshotRange> snapshot_set, bool is_current = false) {
+    while (!snapshot_set.empty()) AddRoot(TakeFirstRoot(&snapshot_set), is_current);
+  }
+
+  SnapshotSet Take() { return std::move(found_); }
+
+ private:
+  // Returns the snapshots of a root that are late enough for all inodes so far.
+  std::span<const SnapshotId> FindCandidates(InodeId root) const {
+    const std::span<const SnapshotId> ids = table_.In({root, since_, UINT64_MAX});
+    const auto too_early = [this](SnapshotId id) {
+      return table_.Find(id)->record.next_inode <= youngest_;
+    };
+    // Most inodes are in none of the snapshots, or in all.
+    if (ids.empty() || too_early(ids.back())) return {};
+    if (!too_early(ids.front())) return ids;
+    return {std::ranges::partition_point(ids, too_early), ids.end()};
+  }
+
+  void AddRoot(std::span<const SnapshotRange> ranges, bool is_current) {
+    const InodeId root = ranges[0].root;
+    const std::span<const SnapshotId> ids = FindCandidates(root);
+    if (ids.empty()) return;
+    const size_t old = found_.size();
+    auto range = std::ranges::lower_bound(ranges, ids.front(), {}, &SnapshotRange::last);
+    for (auto rest = ids.begin(); range != ranges.end() && rest != ids.end(); ++range) {
+      const auto first = std::lower_bound(rest, ids.end(), range->first);
+      const auto end = std::upper_bound(first, ids.end(), range->last);
+      if (first == end) continue;
+      if (found_.size() == old || first != rest) found_.push_back({root, *first});
+      found_.back().last = *(end - 1);
+      rest = end;
+      if (!is_current) continue;
+      found_.insert(found_.end(), range + 1, ranges.end());
+      break;
+    }
+    if (old > 0 && old < found_.size()) MoveIntoPlace(old);
+  }
+
+  // The ranges from index `added` on have one root, and are later than its other ranges.
+  void MoveIntoPlace(size_t added) {
+    const auto middle = found_.begin() + static_cast<ptrdiff_t>(added);
+    const InodeId root = middle->root;
+    const auto at =
+        std::ranges::upper_bound(found_.begin(), middle, root, {}, &SnapshotRange::root);
+    std::rotate(at, middle, found_.end());
+    if (at == found_.begin()) return;
+    SnapshotRange& before = *(at - 1);
+    if (before.root != root || !table_.In({root, before.last + 1, at->first - 1}).empty()) return;
+    before.last = at->last;
+    found_.erase(at);
+  }
+
+  const SnapshotTable& table_;
+  SnapshotSet found_;
+  SnapshotId since_ = 0;
+  InodeId youngest_ = 0;
+};
+
+}  // namespace
 
 std::span<const SnapshotRange> TakeFirstRoot(std::span<const SnapshotRange>* snapshot_set) {
   const std::span<const SnapshotRange> all = *snapshot_set;
@@ -54,56 +130,31 @@ std::span<const SnapshotId> SnapshotTable::In(const SnapshotRange& range) const 
   return {std::ranges::lower_bound(ids, range.first), std::ranges::upper_bound(ids, range.last)};
 }
 
-// A snapshot of an ancestor contains the inode unless something on the way down was created or
-// moved there after it.
-SnapshotSet SnapshotTable::Collect(const Directory* directory, InodeId file,
-                                   const SnapshotTrace& trace) const {
-  SnapshotSet found;
-  SnapshotId since = 0;
-  InodeId youngest = 0;
-  const auto add = [&](const SnapshotRange& range) {
-    const std::span<const SnapshotId> ids =
-        In({range.root, std::max(range.first, since), range.last});
-    const auto too_early = [&](SnapshotId id) { return Find(id)->record.next_inode <= youngest; };
-    // Most inodes are in none of the snapshots, or in all.
-    if (ids.empty() || too_early(ids.back())) return;
-    const SnapshotId first = too_early(ids.front())
-                                 ? *std::partition_point(ids.begin(), ids.end(), too_early)
-                                 : ids.front();
-    found.push_back({range.root, first, ids.back()});
-  };
-  const auto pass = [&](InodeId id, const SnapshotTrace& passed) {
-    std::ranges::for_each(passed.snapshot_set, add);
-    since = std::max(since, passed.moved);
-    youngest = std::max(youngest, id);
-  };
-  pass(file, trace);
-  for (; directory != nullptr; directory = directory->parent) {
-    const DirectoryFeatures& features = directory->features();
-    if (features.snapshots.snapshots != 0) add({directory->id, 0, header_.next});
-    pass(directory->id, features.trace);
-  }
-  if (found.size() < 2) return found;
-
-  std::ranges::sort(found);
-  SnapshotSet joined;
-  for (const SnapshotRange& range : found) {
-    if (!joined.empty() && joined.back().root == range.root &&
-        In({range.root, joined.back().last + 1, range.first - 1}).empty()) {
-      joined.back().last = std::max(joined.back().last, range.last);
-    } else {
-      joined.push_back(range);
+SnapshotSet SnapshotTable::SnapshotSetIn(const Directory* parent, InodeId id,
+                                         const SnapshotTrace& trace, const KnownSet* known) const {
+  if (empty()) return {};
+  SetCollector collector(this);
+  collector.Pass(id, trace);
+  for (const Directory* at = parent; at != nullptr; at = at->parent) {
+    if (known != nullptr && known->directory == at->id) {
+      collector.Add(known->snapshot_set, /*is_current=*/true);
+      break;
     }
+    const DirectoryFeatures& features = at->features();
+    const SnapshotRange own{at->id, 0, header_.next};
+    if (features.snapshots.snapshots != 0) collector.Add({&own, 1});
+    collector.Pass(at->id, features.trace);
   }
-  return joined;
+  return collector.Take();
 }
 
-SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* directory) const {
-  return empty() ? SnapshotSet() : Collect(directory, 0, {});
+SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* directory, const KnownSet* known) const {
+  return SnapshotSetIn(directory, 0, {}, known);
 }
 
-SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* parent, const FileRecord& file) const {
-  return empty() ? SnapshotSet() : Collect(parent, file.id, file.trace);
+SnapshotSet SnapshotTable::SnapshotSetOf(const Directory* parent, const FileRecord& file,
+                                         const KnownSet* known) const {
+  return SnapshotSetIn(parent, file.id, file.trace, known);
 }
 
 SnapshotSet SnapshotTable::Span(const SnapshotSet& snapshot_set, SnapshotId first) const {

@@ -23,6 +23,9 @@ class SnapshotTable {
  public:
   // Of a cluster, as in HDFS. Deleted snapshots count until they are cleaned up.
   static constexpr size_t kMaxSnapshots = 65536;
+  // That a rename may store in the row of an inode. Each return to a snapshottable directory, after
+  // missing one of its snapshots, adds a range.
+  static constexpr size_t kMaxRanges = 1000;
 
   struct Snapshot {
     InodeId root = 0;
@@ -49,10 +52,20 @@ class SnapshotTable {
   // Ascending, and valid until the next change.
   std::span<const SnapshotId> In(const SnapshotRange& range) const;
 
+  // A result of SnapshotSetOf. It is true until a snapshot is created or deleted.
+  struct KnownSet {
+    InodeId directory = 0;
+    SnapshotSet snapshot_set = {};
+  };
   // Return the snapshots that contain an inode, also an unlinked directory, in time linear in its
-  // depth and in the ranges that renames have left. Equal sets give equal results.
-  SnapshotSet SnapshotSetOf(const Directory* directory) const;
-  SnapshotSet SnapshotSetOf(const Directory* parent, const FileRecord& file) const;
+  // depth and in the ranges that renames have left. Equal sets give equal results. The ranges of
+  // an ancestor that is `known` are only copied.
+  SnapshotSet SnapshotSetOf(const Directory* directory, const KnownSet* known = nullptr) const;
+  SnapshotSet SnapshotSetOf(const Directory* parent, const FileRecord& file,
+                            const KnownSet* known = nullptr) const;
+  // The same for any inode, if it were an entry of `parent`. Leaves out its own snapshots.
+  SnapshotSet SnapshotSetIn(const Directory* parent, InodeId id, const SnapshotTrace& trace,
+                            const KnownSet* known = nullptr) const;
   // Returns one range for each root, which spans its snapshots with an id from `first` on. Of the
   // ranges that still have snapshots, it looks only at a logarithmic number.
   SnapshotSet Span(const SnapshotSet& snapshot_set, SnapshotId first = 0) const;
@@ -71,7 +84,6 @@ class SnapshotTable {
   void Finish(RowWriter* rows);
 
  private:
-  SnapshotSet Collect(const Directory* directory, InodeId file, const SnapshotTrace& trace) const;
   void RememberRoot(InodeId root, const SnapshotRootRecord& record);
   void Remember(SnapshotId id, const Snapshot& snapshot);
   // Returns the hash of the snapshot's row, or 0 if it has none.

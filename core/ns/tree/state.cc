@@ -458,18 +458,32 @@ void Transaction::ChangeFeatures(Directory* directory,
   Touch(directory);
 }
 
+// No change of the tree takes a directory into or out of a snapshot.
+const SnapshotSet& Transaction::SnapshotSetOf(const Directory* directory) {
+  const std::pair now(snapshots().header().next, snapshots().size());
+  if (std::exchange(known_for_, now) != now) known_set_ = {};
+  if (known_set_.directory != directory->id)
+    known_set_ = {directory->id, snapshots().SnapshotSetOf(directory, &known_set_)};
+  return known_set_.snapshot_set;
+}
+
+SnapshotSet Transaction::SnapshotSetOf(const Directory* parent, const FileRecord& file) {
+  SnapshotSetOf(parent);
+  return snapshots().SnapshotSetOf(parent, file, &known_set_);
+}
+
 void Transaction::WriteDirectories() {
   for (const InodeId id : dirty_) {
     Directory* const directory = tree().FindCached(id);
     if (directory == nullptr) continue;  // this entry removed it
-    directory->row_hash = WriteTreeRow(snapshots().SnapshotSetOf(directory), DirectoryKey(id),
+    directory->row_hash = WriteTreeRow(SnapshotSetOf(directory), DirectoryKey(id),
                                        directory->row_hash, EncodeRecord(directory->Record()));
     directory->dirty = false;
   }
   dirty_.clear();
   // With its totals saved, every directory of a snapshot has its content summary at once.
   tree().WriteTotals(batch_, [this](const Directory& directory, const RecursiveTotals& below) {
-    const SnapshotSet snapshot_set = snapshots().SnapshotSetOf(&directory);
+    const SnapshotSet& snapshot_set = SnapshotSetOf(&directory);
     if (snapshot_set.empty()) return;
     Fail(kept_.Save(snapshot_set, TotalsKey(directory.id),
                     below == RecursiveTotals() ? "" : EncodeTotals(below)));
@@ -517,7 +531,7 @@ Directory* Transaction::AddDirectory(InodeId id, const DirectoryRecord& record) 
 }
 
 void Transaction::RemoveDirectory(Directory* directory) {
-  const SnapshotSet snapshot_set = snapshots().SnapshotSetOf(directory);
+  const SnapshotSet& snapshot_set = SnapshotSetOf(directory);
   if (directory->row_hash != 0)
     WriteTreeRow(snapshot_set, DirectoryKey(directory->id), directory->row_hash, "");
   if (directory->totals_dirty) Fail(kept_.Save(snapshot_set, TotalsKey(directory->id), ""));

@@ -244,6 +244,12 @@ class Transaction {
   // Writes the directories that were touched, and their totals. Finish includes it.
   void WriteDirectories();
 
+  // As in SnapshotTable, but cheap for the directory of the last call and for its entries. So a
+  // command that works on many of them, or from an ancestor down, examines each range once. The
+  // reference is valid until the next call of either.
+  const SnapshotSet& SnapshotSetOf(const Directory* directory);
+  SnapshotSet SnapshotSetOf(const Directory* parent, const FileRecord& file);
+
   // Writes a row of an inode that `snapshot_set` contain, or removes it if `value` is empty.
   // `old_hash` is as for RowWriter::Replace. Returns the new hash.
   uint64_t WriteTreeRow(const SnapshotSet& snapshot_set, std::string_view key, uint64_t old_hash,
@@ -308,6 +314,8 @@ class Transaction {
   const WallMillis clock_;
   uint64_t first_sequence_;  // of the first mutation of this entry, if it has one
   std::vector<InodeId> dirty_;
+  SnapshotTable::KnownSet known_set_;
+  std::pair<SnapshotId, size_t> known_for_;  // the next id and the number of snapshots
   absl::Status status_;
   std::optional<WallMillis> source_time_;
   bool changed_ = false;

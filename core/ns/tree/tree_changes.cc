@@ -33,7 +33,7 @@ std::string FileEntry(const FileRecord& file) {
 // Adds the entry of an inode, or removes it if `value` is empty.
 void WriteEntry(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
                 uint64_t old_hash, std::string_view value) {
-  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(parent);
+  const SnapshotSet& snapshot_set = tx->SnapshotSetOf(parent);
   tx->WriteTreeRow(snapshot_set, EntryKey(parent->id, name), old_hash, value);
   if (snapshot_set.empty()) return;
   const uint64_t hash = Hash64(name, Mix64(id));
@@ -92,7 +92,7 @@ void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
 // it.
 void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
                  const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
-  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(parent, file);
+  const SnapshotSet snapshot_set = tx->SnapshotSetOf(parent, file);
   tx->RemoveTreeRow(snapshot_set, FilePlaceKey(file.id), PlaceOf(parent->id, name));
   tx->Fail(tx->kept().KeepNames(snapshot_set, {.files = 1}));
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
@@ -137,12 +137,18 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteR
   return absl::OkStatus();
 }
 
+// Returns for how many rows an unlinked inode counts. Each gets a copy of its snapshot set.
+uint64_t EffortOf(const State& state, const SnapshotSet& snapshot_set) {
+  constexpr uint64_t kRangesPerRow = 128;
+  return 1 + (state.HasVersion(kVersion050) ? snapshot_set.size() / kRangesPerRow : 0);
+}
+
 absl::Status RemoveUnlinkedFile(Transaction* tx, InodeId id, const PendingDeleteRecord& pending,
                                 uint64_t* left) {
   JFS_RETURN_IF_ERROR(RemoveBlockRows(tx, id, pending, left));
   if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, pending.snapshot_set, XAttrsOf(id), left));
   if (*left == 0) return absl::OkStatus();
-  --*left;
+  *left -= std::min(*left, EffortOf(tx->state(), pending.snapshot_set));
   return RemovePendingDelete(tx, id);
 }
 
@@ -150,13 +156,15 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
                                      uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(Directory* const directory, tx->tree().Find(tx->view(), id));
   CHECK(directory != nullptr) << "unlinked directory " << id << " is not known";
-  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(directory);
+  const SnapshotSet snapshot_set = tx->SnapshotSetOf(directory);
+  const uint64_t effort = EffortOf(tx->state(), snapshot_set);
   const std::string entries = EntriesOf(id);
   // Starts after the rows that earlier steps removed. Otherwise the store would have to skip all
   // its deleted rows again.
   std::string lower = EntryKey(id, progress.cursor);
   if (!progress.cursor.empty()) lower.push_back('\0');
-  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), lower, EndOf(entries), *left));
+  JFS_ASSIGN_OR_RETURN(const auto rows,
+                       CopyRows(tx->view(), lower, EndOf(entries), (*left + effort - 1) / effort));
   for (const CopiedRow& row : rows) {
     EntryRecord entry;
     InodeId parent = 0;
@@ -175,7 +183,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     Relink(tx, child);
     PutPendingDelete(tx, child->id, {.directory = true});
   }
-  *left -= rows.size();
+  *left -= std::min<uint64_t>(*left, rows.size() * effort);
   if (*left > 0 && directory->features().xattr_count > 0) {
     JFS_RETURN_IF_ERROR(RemoveRows(tx, snapshot_set, XAttrsOf(id), left));
   }
@@ -184,7 +192,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     return absl::OkStatus();
   }
   tx->RemoveDirectory(directory);
-  --*left;
+  *left -= std::min(*left, effort);
   return RemovePendingDelete(tx, id);
 }
 
@@ -256,11 +264,11 @@ void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const
                 const FileRecord& file) {
   if (old.record.file == file) return;
   EntryRecord entry{.file = file};
-  const bool in_snapshot = !tx->snapshots().SnapshotSetOf(parent, file).empty();
+  const bool in_snapshot = !tx->SnapshotSetOf(parent, file).empty();
   // The file may grow to its old length again, with other bytes.
   if (file.length < old.record.file.length && in_snapshot) ++entry.file.trace.digest;
   // If no snapshot has the file, its entry was saved when the file came here.
-  tx->WriteTreeRow(in_snapshot ? tx->snapshots().SnapshotSetOf(parent) : SnapshotSet(),
+  tx->WriteTreeRow(in_snapshot ? tx->SnapshotSetOf(parent) : SnapshotSet(),
                    EntryKey(parent->id, name), old.hash, EncodeRecord(entry));
   const uint64_t bytes = file.length - old.record.file.length;
   const bool closing = old.record.file.open && !file.open;
@@ -309,9 +317,8 @@ void RemoveDirectory(Transaction* tx, Directory* directory, Counted counted) {
 void MoveFile(Transaction* tx, Directory* from, std::string_view from_name, const EntryRow& old,
               Directory* to, std::string_view to_name) {
   FileRecord file = old.record.file;
-  const SnapshotSet snapshot_set = tx->snapshots().SnapshotSetOf(from, file);
-  if (tx->snapshots().SnapshotSetOf(to, file) != snapshot_set)
-    MarkMoved(tx, snapshot_set, &file.trace);
+  const SnapshotSet snapshot_set = tx->SnapshotSetOf(from, file);
+  if (tx->SnapshotSetOf(to, file) != snapshot_set) MarkMoved(tx, snapshot_set, &file.trace);
   WriteEntry(tx, from, from_name, file.id, old.hash, "");
   WriteEntry(tx, to, to_name, file.id, 0, FileEntry(file));
   const std::string place = FilePlaceKey(file.id);

@@ -15,9 +15,9 @@ namespace {
 // Writes an attribute's row, or removes it if `value` is empty, and updates its inode.
 void WriteXAttr(Transaction* tx, const Resolved& at, const XAttrName& name, uint64_t old_hash,
                 std::string_view value) {
-  const SnapshotSet snapshot_set =
-      at.is_file() ? tx->snapshots().SnapshotSetOf(at.parent(), at.file->record.file)
-                   : tx->snapshots().SnapshotSetOf(at.directory());
+  const SnapshotSet snapshot_set = at.is_file()
+                                       ? tx->SnapshotSetOf(at.parent(), at.file->record.file)
+                                       : tx->SnapshotSetOf(at.directory());
   const uint64_t hash =
       tx->WriteTreeRow(snapshot_set, XAttrKey(InodeOf(at), name), old_hash, value);
   tx->MarkChanged();
