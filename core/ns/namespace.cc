@@ -510,12 +510,13 @@ absl::StatusOr<bool> Namespace::ExceedsRetryCacheShare(const kv::View& view, con
       cache.BytesOf(command.caller.user) < limit)
     return false;
   JFS_ASSIGN_OR_RETURN(const std::optional<RetryRecord> known, cache.Lookup(view, command.call));
+  if (!known.has_value()) cache.CountRefusal();
   return !known.has_value();
 }
 
 Namespace::RetryCacheStatus Namespace::retry_cache() const {
   const RetryCache& cache = impl_->state().retry_cache;
-  return {cache.totals().rows, cache.totals().bytes};
+  return {cache.totals().rows, cache.totals().bytes, cache.refusals()};
 }
 
 Namespace::DirectoryCacheStatus Namespace::directory_cache() const {

@@ -183,6 +183,7 @@ class Namespace {
 
   struct RetryCacheStatus {
     uint64_t rows = 0, bytes = 0;
+    uint64_t refusals = 0;  // by ExceedsRetryCacheShare
   };
   RetryCacheStatus retry_cache() const;
   // Returns whether a command would add to the retry cache although its user has `limit` bytes

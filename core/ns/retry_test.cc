@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/hash.h"
 #include "core/kv/watched/watched_view.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/rows/keys.h"
@@ -14,6 +15,21 @@ namespace jfs::ns {
 namespace {
 
 const CallId kCall{"0123456789abcdef", 7};
+
+TEST(RetryTest, UsersWithSimilarHashesHaveSharesOfTheirOwn) {
+  std::string similar;
+  for (int i = 0; (Hash64(similar) ^ Hash64("mallory")) % 65536 != 0; ++i)
+    similar = std::to_string(i);
+  TestWorld world;
+  world.Run(Mkdirs{"/a"}, User("mallory"), kCall);
+  const auto is_refused = [&](const std::string& user) {
+    const Command next{1, User(user), {kCall.client, 8}, Mkdirs{"/b"}};
+    return world.ns().ExceedsRetryCacheShare(world.store(), next, /*limit=*/1).value();
+  };
+  EXPECT_TRUE(is_refused("mallory"));
+  EXPECT_FALSE(is_refused(similar));
+  EXPECT_EQ(world.ns().retry_cache().refusals, 1u);
+}
 
 TEST(RetryTest, SecondTimeIsAnsweredAsTheFirst) {
   TestWorld world;

@@ -42,11 +42,15 @@ void RetryCache::Charge(const RetryRecord& record, uint64_t bytes) {
   constexpr uint64_t kPeriodMillis = 20'000;
   if (periods_.empty() || record.log_time_millis > periods_.back().end_millis)
     periods_.push_back({record.log_time_millis + kPeriodMillis});
-  periods_.back().bytes_by_user[static_cast<uint16_t>(Hash64(record.user))] += bytes;
+  // Only without Kerberos can a client make up so many names, and then it needs no share.
+  constexpr size_t kMaxUsers = 65'536;
+  auto& bytes_by_user = periods_.back().bytes_by_user;
+  const uint64_t key = Hash64(record.user);
+  if (bytes_by_user.size() < kMaxUsers || bytes_by_user.contains(key)) bytes_by_user[key] += bytes;
 }
 
 uint64_t RetryCache::BytesOf(const std::string& user) const {
-  const auto key = static_cast<uint16_t>(Hash64(user));
+  const uint64_t key = Hash64(user);
   uint64_t bytes = 0;
   for (const Period& period : periods_) {
     const auto found = period.bytes_by_user.find(key);

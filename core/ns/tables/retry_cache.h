@@ -45,6 +45,9 @@ class RetryCache {
   // Returns about how many of those bytes this process has inserted for a user. It differs between
   // masters, so no command may depend on it.
   uint64_t BytesOf(const std::string& user) const;
+  // For a metric: the calls that this process has refused because of BytesOf.
+  uint64_t refusals() const { return refusals_; }
+  void CountRefusal() { ++refusals_; }
 
  private:
   static constexpr size_t kIndexRowsPerWindow = 16;
@@ -54,10 +57,10 @@ class RetryCache {
     uint64_t row_hash = 0;
   };
 
-  // The rows of some seconds of log time. A short hash stands for a user, which bounds the memory.
+  // The rows of some seconds of log time. A hash stands for a user.
   struct Period {
     uint64_t end_millis = 0;
-    LookupMap<uint16_t, uint64_t> bytes_by_user = {};
+    LookupMap<uint64_t, uint64_t> bytes_by_user = {};
   };
 
   void Charge(const RetryRecord& record, uint64_t bytes);
@@ -71,6 +74,7 @@ class RetryCache {
   std::deque<Entry> oldest_;  // the first rows, without a gap
   std::string newest_key_;    // of the last Insert, for its preconditions
   uint64_t newest_millis_ = 0;
+  uint64_t refusals_ = 0;
 };
 
 }  // namespace jfs::ns

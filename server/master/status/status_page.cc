@@ -130,6 +130,9 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
   Gauge(out, "jfs_retry_cache_rows", "Entries in the retry cache.",
         static_cast<double>(retry.rows));
   Gauge(out, "jfs_retry_cache_bytes", "Size of the retry cache.", static_cast<double>(retry.bytes));
+  Count(out, "jfs_retry_cache_refused_calls_total",
+        "Writes that were refused because their user's share of the retry cache was full.",
+        static_cast<double>(retry.refusals));
   Gauge(out, "jfs_retry_cache_evicted_age_milliseconds",
         "Always 0: the retry cache evicts only by age.", 0);
 }

@@ -25,9 +25,7 @@ class FloodActor final : public Actor {
     for (ns::CallId id = first; calls < kMostCalls && is_answered("mallory", id); ++calls)
       id = cluster.masters.NextCallId();
     expect(calls < kMostCalls, "one user can fill the retry cache");
-    // Users whose names have the same short hash have one share, which may be full already.
-    expect(calls == 0 || is_answered("mallory", first),
-           "a full retry cache withholds the reply to a retry");
+    expect(is_answered("mallory", first), "a full retry cache withholds the reply to a retry");
     expect(is_answered("bob", cluster.masters.NextCallId()), "one user's flood stops another user");
   }
 };
