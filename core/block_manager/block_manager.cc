@@ -21,7 +21,6 @@ constexpr size_t kMaxListed = 16;  // cached copies of a block
 // Limit for the rows behind one response. The server asks again for the rest.
 constexpr uint32_t kMaxListedRows = 10'000;
 constexpr size_t kMaxFavoredBlocks = 20'000;
-constexpr size_t kMaxSilentServers = 500;  // in the response to a poll
 
 // Clients send what a reverse lookup gives them, with or without the domain.
 bool IsNameOf(const std::string& host, const DataServerInfo& server) {
@@ -147,6 +146,8 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
         if constexpr (std::is_same_v<Call, Poll>) {
           return Plan(
               ns::Query(ns::ListBlockRecoveries{call.after, LimitOf(Knob::kRecoveriesPerPage)}));
+        } else if constexpr (std::is_same_v<Call, FindLiveWriters>) {
+          return Plan(ns::Query(ns::FindBlock{call.file_id, call.block}));
         } else if constexpr (std::is_constructible_v<ns::Query, Call>) {
           return Plan(ns::Query(std::move(call)));
         } else {
@@ -171,6 +172,15 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
         }
       },
       reply.value);
+  if (const auto* const find = std::get_if<FindLiveWriters>(&request.call)) {
+    std::string& writers = std::get<ns::BlockState>(response.value).writers;
+    std::vector<std::string> live = ns::ServersIn(writers);
+    std::erase_if(live, [&](const std::string& id) {
+      const DataServerInfo* const server = servers_.FindLive(id);
+      return server == nullptr || now - server->heard > find->period;
+    });
+    writers = ns::ServerList(live);
+  }
   return response;
 }
 
@@ -189,8 +199,6 @@ Tasks BlockManager::OrdersFor(const std::string& server, Micros now) const {
   for (const DataServerInfo& other : servers_.live()) {
     if (&other != known && other.takes_replicas()) ++tasks.other_servers;
   }
-  if (known != nullptr && known->feature_level >= ns::kVersion050 && known->written_blocks > 0)
-    tasks.silent_servers = servers_.ListSilent(kMaxSilentServers);
   return tasks;
 }
 

@@ -163,16 +163,15 @@ TEST_F(BlockManagerTest, AMasterThatLearnsItsClusterKnowsTheServersAtOnce) {
   EXPECT_THAT(manager_.servers().live(), ElementsAre(testing::Field(&DataServerInfo::id, "own")));
 }
 
-TEST_F(BlockManagerTest, AServerWithWritersHearsOfSilentOnesUnlessItIsOld) {
-  Heartbeat("b");
-  now_ = now_ + DataServerRegistry::kSettling;
-  DataServerInfo server{.id = "a", .address = "a", .host_name = "a", .written_blocks = 1};
-  server.feature_level = ns::kMigrationFeatureLevel;
-  ASSERT_TRUE(manager_.OnHeartbeat(server, now_).ok());
-  EXPECT_THAT(PollAs("a").silent_servers, IsEmpty());
-  server.feature_level = ns::kVersion050;
-  ASSERT_TRUE(manager_.OnHeartbeat(server, now_).ok());
-  EXPECT_THAT(PollAs("a").silent_servers, ElementsAre("b"));
+TEST_F(BlockManagerTest, OnlyWritersWithARecentHeartbeatAreLive) {
+  Heartbeat("frozen");
+  now_ = now_ + kSecond;
+  Heartbeat("live");
+  ns::BlockState state;
+  state.writers = "unknown,frozen,live";
+  const MasterResponse response =
+      manager_.Respond({.call = FindLiveWriters{.period = kSecond / 2}}, {.value = state}, now_);
+  EXPECT_EQ(std::get<ns::BlockState>(response.value).writers, "live");
 }
 
 TEST_F(BlockManagerTest, SilenceCountsFromTheTakeover) {

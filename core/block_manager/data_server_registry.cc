@@ -210,17 +210,6 @@ bool DataServerRegistry::IsRestarting(std::string_view id) const {
   return server->left != Micros() && now_ < server->left + kAwaited;
 }
 
-std::vector<std::string> DataServerRegistry::ListSilent(size_t limit) const {
-  std::vector<std::string> ids;
-  for (const DataServerInfo& server : live_) {
-    if (now_ >= server.heard + kSettling && ids.size() < limit) ids.push_back(server.id);
-  }
-  for (const DataServerInfo& server : dead_) {
-    if (ids.size() < limit) ids.push_back(server.id);
-  }
-  return ids;
-}
-
 Duration DataServerRegistry::SilenceOf(std::string_view id) const {
   if (replaced_.contains(id)) return kForever;
   const DataServerInfo* const server = Find(id);

@@ -73,9 +73,6 @@ class DataServerRegistry {
   // Counts those that are in service.
   size_t CountReady() const;
 
-  // Returns the ids of up to `limit` servers that are dead or have missed three heartbeats.
-  std::vector<std::string> ListSilent(size_t limit) const;
-
   // Returns for how long a server has certainly sent no heartbeat. Time in which this master did
   // not listen does not count. kForever if another server has taken its address: its disk is gone.
   static constexpr Duration kForever = ~Duration{0};

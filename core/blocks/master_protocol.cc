@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>>
     "listVolumes",  "openVolume",       "reserveStamps",   "storeBlock",    "findBlock",
     "pollTasks",    "endBlockRecovery", "listDeadObjects", "forgetObjects", "listUsedObjects",
     "markBlock",    "listFaultyBlocks", "supersede",       "inheritHolds",  "discardObject",
-    "listCaptures", "findCapture",      "storeCapture",    "findExtent"};
+    "listCaptures", "findCapture",      "storeCapture",    "findExtent",    "findLiveWriters"};
 
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
@@ -74,6 +74,8 @@ void CallFields(Archive& a, T& call) {
     a(call);
   } else if constexpr (kIs<T, ns::FindExtent>) {
     a(call.stamp);
+  } else if constexpr (kIs<T, FindLiveWriters>) {
+    a(call.period);
   } else if constexpr (kIs<T, ns::DiscardObject>) {
     a(call.block, call.object);
   }
@@ -89,9 +91,6 @@ void TasksFields(Archive& a, T& tasks) {
   a(tasks.next, tasks.maintained);
   a.List(tasks.claims, [&a](auto& claim) { a(claim.volume, claim.markers); });
   a.List(tasks.suspects, [&a](auto& suspect) { a(suspect.file_id, suspect.block); });
-  if (!a.Tail(!tasks.silent_servers.empty())) return;
-  a(tasks.silent_servers);
-  a.Require(!tasks.silent_servers.empty());
 }
 
 template <typename Archive, typename T>

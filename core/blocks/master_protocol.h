@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/time.h"
 #include "core/ns/api/reply.h"
 #include "core/ns/api/request.h"
 
@@ -80,18 +81,25 @@ struct Tasks {
   Order order = Order::kNone;  // of an operator; it holds until the next one, or a restart
   bool excluded = false;       // the server is to stay drained for as long as this is set
   uint32_t other_servers = 0;  // that take new replicas
-  // The ids of servers whose heartbeats are overdue. Release 0.4.0 cannot decode any.
-  std::vector<std::string> silent_servers = {};
   friend bool operator==(const Tasks&, const Tasks&) = default;
+};
+
+// As ns::FindBlock, but the response has only those writers from which the leader has had a
+// heartbeat within `period`. Release 0.4.0 refuses it.
+struct FindLiveWriters {
+  ns::InodeId file_id = 0;
+  ns::BlockId block = 0;
+  Duration period = 0;
 };
 
 struct MasterRequest {
   // The place of a call is its number on the wire.
-  using Call = std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
-                            ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
-                            ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock,
-                            ns::ListBlockFaults, ns::Supersede, ns::HoldObjects, ns::DiscardObject,
-                            ns::ListCaptures, ns::FindCapture, ns::StoreCapture, ns::FindExtent>;
+  using Call =
+      std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
+                   ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
+                   ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock, ns::ListBlockFaults,
+                   ns::Supersede, ns::HoldObjects, ns::DiscardObject, ns::ListCaptures,
+                   ns::FindCapture, ns::StoreCapture, ns::FindExtent, FindLiveWriters>;
   // The cluster that the server belongs to. Masters of another one refuse all calls but
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;

@@ -58,6 +58,8 @@ TEST(MasterProtocolTest, CallsArriveWithAllTheirFields) {
                 [](auto& c) { return std::tie(c.block, c.snapshot, c.last_stamp, c.object); });
   ExpectArrives(ns::FindExtent{1, 2, 3}, "findExtent",
                 [](auto& c) { return std::tie(c.file_id, c.block, c.stamp); });
+  ExpectArrives(FindLiveWriters{1, 2, 3}, "findLiveWriters",
+                [](auto& c) { return std::tie(c.file_id, c.block, c.period); });
   ExpectArrives(ns::ListBlockFaults{1, 2}, "listFaultyBlocks",
                 [](auto& c) { return std::tie(c.after, c.limit); });
 }

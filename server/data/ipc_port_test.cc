@@ -87,6 +87,10 @@ TEST_F(IpcPortTest, EvictWritersAnswersAfterTheEviction) {
   EXPECT_THAT(evict().error.value().message, HasSubstr("out of order"));
 
   masters.Allow("findBlock");
+  EXPECT_TRUE(evict().ok());
+  EXPECT_EQ(writing.Write(""), absl::OkStatus()) << "the other server sends no heartbeats";
+
+  masters.Refuse("findLiveWriters", "unknown method");  // as release 0.4.0 does
   masters.Hold("findBlock");
   auto answer = std::async(std::launch::async, evict);
   EXPECT_EQ(answer.wait_for(std::chrono::milliseconds(100)), std::future_status::timeout);

@@ -871,8 +871,10 @@ void Operator::EvictWriters() {
   const bool replicated = writer.StagingOf(path).servers.size() == 2;
   const bool frozen = dice_.Percent(50);
   const uint64_t evicting = dice_.Between(0, 1);
-  if (frozen) rack_->servers()[1 - evicting]->Pause(kCleanupTime);
-  Sleep(kCleanupTime - 3 * kSecond);
+  // The masters may or may not have missed its heartbeats by then.
+  const Duration lead = dice_.Percent(50) ? kSecond / 5 : kCleanupTime - 3 * kSecond;
+  if (frozen) rack_->servers()[1 - evicting]->Pause(lead + kCleanupTime / 2);
+  Sleep(lead);
   rack_->servers()[evicting]->EvictWriters();
   Sleep(kCleanupTime / 2);
   const bool stays = writer.Sync(path, "more").ok();

@@ -637,7 +637,8 @@ TEST(FormatsTest, CallsOfDataServers) {
       ListCaptures{"from", 50},
       FindCapture{7, 3},
       StoreCapture{7, 3, 1009, kPlain},
-      FindExtent{16400, 7, 1005}};
+      FindExtent{16400, 7, 1005},
+      blocks::FindLiveWriters{16400, 7, 100}};
   ASSERT_EQ(calls.size(), std::variant_size_v<MasterRequest::Call>);
   Samples samples;
   for (const MasterRequest::Call& call : calls) {
@@ -651,7 +652,7 @@ TEST(FormatsTest, CallsOfDataServers) {
   found.policy = kPolicy;
   found.captured_bytes = 600;
   const blocks::RecoveryTask task = {kBlockState, blocks::RecoveryTask::Action::kStore, 700, true};
-  std::vector<MasterResponse::Value> values = {
+  const std::vector<MasterResponse::Value> values = {
       std::monostate(),
       kVolumes,
       kVolume,
@@ -664,10 +665,8 @@ TEST(FormatsTest, CallsOfDataServers) {
       Captures{{kCapture}, "next"}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   const ClusterMode mode = {ClusterMode::Kind::kSafeMode, 4, 1010, true, true};
-  values.emplace_back(Tasks{.recoveries = {}, .silent_servers = {"a", "b"}});
-  for (size_t i = 0; i < values.size(); ++i) {
-    const MasterResponse::Value& value = values[i];
-    samples.push_back({absl::StrCat("response.", value.index(), i == value.index() ? "" : ".later"),
+  for (const MasterResponse::Value& value : values) {
+    samples.push_back({absl::StrCat("response.", value.index()),
                        blocks::EncodeMasterResponse({{300}, value, mode, 1009, {200}}),
                        [](std::string_view bytes) {
                          const auto response = blocks::DecodeMasterResponse(bytes);

@@ -19,6 +19,8 @@ namespace {
 constexpr Duration kPollsToFinish = 10, kPollsToMove = 2, kPollsToSettle = 4;
 // A server that ends gives up on silent masters, which may have been stopped first.
 constexpr Duration kPollsWithoutMasters = 5;
+// Heartbeats come every two seconds.
+constexpr Duration kPollsToBeHeard = 3;
 // A writer waits 30 s for a server on its own host, and then returns to the rest of its pipeline.
 constexpr Duration kPollsToReturn = 35;
 
@@ -41,7 +43,6 @@ void Drainer::OnTasks(const Tasks& tasks) {
   const Goal before = goal();
   polled_ = context_.env->Now();
   other_servers_ = tasks.other_servers;
-  silent_servers_ = {tasks.silent_servers.begin(), tasks.silent_servers.end()};
   excluded_ = tasks.excluded;
   if (tasks.order != Tasks::Order::kNone) ordered_ = tasks.order == Tasks::Order::kDrain;
   if (goal() == before) return;
@@ -72,7 +73,7 @@ absl::Status Drainer::Leave(Duration timeout) {
   }
   // Run may be waiting for the masters or the store.
   for (const ReplicaMap::Listed& one : context_.replicas->List()) {
-    if (one.has_writer) EvictWriter(Goal::kLeave, one).IgnoreError();
+    if (one.has_writer) EvictWriter(Goal::kLeave, one, Micros()).IgnoreError();
   }
   const MonitorLock lock(*monitor_);
   while (!result_.ok() && !absl::IsFailedPrecondition(result_) && !stopped_) {
@@ -159,13 +160,14 @@ void Drainer::Run() {
 
 absl::Status Drainer::EvacuateAll(Goal goal) {
   const std::vector<ReplicaMap::Listed> listed = context_.replicas->List();
+  const Micros began = context_.env->Now();
   std::vector<absl::Status> results(listed.size());
   TaskGroup workers(context_.env);
   for (size_t first = 0; first < Capped(Knob::kEvacuatedAtOnce, listed.size()); ++first) {
     workers.Run([&, first] {
       for (size_t i = first; i < listed.size(); i += LimitOf(Knob::kEvacuatedAtOnce)) {
         if (listed[i].has_writer) {
-          results[i] = EvictWriter(goal, listed[i]);
+          results[i] = EvictWriter(goal, listed[i], began);
         } else if (goal != Goal::kEvict) {
           results[i] = listed[i].taken || context_.tasks->stopped()
                            ? absl::UnavailableError("it is being stored")
@@ -190,7 +192,22 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
                  listed[shown - results.begin()].block.file_id, ": ", shown->message(), disks)};
 }
 
-absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
+absl::StatusOr<bool> Drainer::AwaitTwoLiveWriters(const OpenBlock& block, Micros since) {
+  const Duration poll = context_.options.poll_interval;
+  while (!context_.tasks->stopped()) {
+    const Duration period = context_.env->Now() - since;
+    const absl::StatusOr<ns::BlockState> live =
+        context_.masters->Ask<ns::BlockState>(FindLiveWriters{block.file_id, block.id, period});
+    if (absl::IsFailedPrecondition(live.status())) return true;  // the leader runs 0.4.0
+    JFS_RETURN_IF_ERROR(live.status());
+    if (ns::ServersIn(live->writers).size() >= 2) return true;
+    if (period >= kPollsToBeHeard * poll) break;
+    context_.tasks->Sleep(poll / 4);
+  }
+  return false;
+}
+
+absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica, Micros since) {
   const OpenBlock& block = replica.block;
   const auto stays = [&](bool passes, const char* text) {
     if (goal != Goal::kEvict) return Obstacle(passes, text);
@@ -212,15 +229,13 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
           "its writer cannot move while the masters are read-only");
     if (block.file_id == 0 || (known.open && known.writers.empty()))
       return stays(/*passes=*/true, "it is being written");
-    const std::vector<std::string> pipeline = ns::ServersIn(known.writers);
-    const size_t width = pipeline.size();
+    const size_t width = ns::ServersIn(known.writers).size();
     if (width == 1)
       return stays(/*passes=*/false, "its writer has no other replica, and has to end the block");
+    // An idle writer has not noticed a frozen server, and would give up its last replica.
+    JFS_ASSIGN_OR_RETURN(const bool has_other, AwaitTwoLiveWriters(block, since));
+    if (!has_other) return stays(/*passes=*/true, "the other servers of its pipeline are silent");
     const MonitorLock lock(*monitor_);
-    // An idle writer has not noticed that yet, and would give up its last replica.
-    const auto answers = [this](const std::string& id) { return !silent_servers_.contains(id); };
-    if (std::ranges::count_if(pipeline, answers) < 2)
-      return stays(/*passes=*/true, "the other servers of its pipeline are silent");
     if (width > other_servers_ && (goal == Goal::kDrain || width > 2))
       return stays(/*passes=*/false, "no data server can replace this one in its pipeline");
   }

@@ -59,11 +59,13 @@ class Drainer {
   // These return OK if the disks are not needed, and FailedPrecondition if more attempts will not
   // change that soon. With kEvict, a replica that stays is no error.
   absl::Status EvacuateAll(Goal goal);
-  absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica);
+  absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica, Micros since);
   absl::Status Evacuate(Goal goal, const OpenBlock& listed);
   absl::Status StoreOpenBlock(const MasterState& master_state, const ns::BlockState& known,
                               ReplicaMap::Claim* claim);
 
+  // Returns whether two servers of the block's pipeline send a heartbeat after `since`, and soon.
+  absl::StatusOr<bool> AwaitTwoLiveWriters(const OpenBlock& block, Micros since);
   // Returns whether so many poll intervals have not passed since the goal was set.
   bool IsWithin(Duration polls);
   bool AwaitsWriter(ns::BlockId block);
@@ -74,7 +76,6 @@ class Drainer {
   uint64_t evictions_requested_ = 0, evictions_done_ = 0;  // calls of EvictWriters
   absl::Status eviction_result_;
   uint32_t other_servers_ = 0;
-  std::set<std::string> silent_servers_;
   Micros polled_, began_;
   std::map<ns::BlockId, Micros> evicted_;
   std::set<ns::BlockId> copied_;  // to the store, without the masters' knowledge

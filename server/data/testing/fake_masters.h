@@ -99,6 +99,9 @@ class FakeMasters : public rpc::CallHandler {
   ns::Value Do(const ns::StoreBlock& call);
   ns::Value Do(const ns::FindBlock& call);
   ns::Value Do(const ns::FindExtent& call) { return Do(ns::FindBlock{call.file_id, call.block}); }
+  ns::Value Do(const blocks::FindLiveWriters& call) {
+    return Do(ns::FindBlock{call.file_id, call.block});
+  }
   ns::Value Do(const blocks::Poll& call);
   ns::Value Do(const ns::EndBlockRecovery& call);
   ns::Value Do(const ns::ListDeadObjects& call);
