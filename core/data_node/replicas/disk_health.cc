@@ -128,7 +128,13 @@ absl::StatusOr<Disk*> DiskHealth::Choose(uint64_t bytes,
       continue;
     }
     failure = free.ok() ? use(one.disk) : free.status();
-    if (failure.ok()) return one.disk;
+    if (failure.ok()) {
+      // So the disk counts as full before it has to refuse such a block.
+      const MonitorLock lock(*monitor_);
+      uint64_t& wanted = EntryOf(one.disk).wanted_bytes;
+      wanted = std::max(wanted, std::min(bytes, kUsualBlockBytes));
+      return one.disk;
+    }
     NoteResult(one.disk, failure);
   }
   if (!most.has_value()) return failure.ok() ? absl::UnavailableError("no disk works") : failure;

@@ -57,7 +57,7 @@ class DiskHealth {
  private:
   struct Entry {
     Status status;
-    uint64_t wanted_bytes = 0;  // it has had no room for so many
+    uint64_t wanted_bytes = 0;  // with less room, it is full
     Micros slow_from = kNever;  // while a check runs
   };
 
