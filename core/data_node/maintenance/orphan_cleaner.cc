@@ -133,15 +133,16 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
                " % of the objects, and a mirror must be up to date and retain no earlier lineage, "
                "nor a moment that may need it"));
   }
-  std::vector<std::string> names;
-  for (const ObjectId& id : useless) names.push_back(volume->NameOf(id));
-  for (const ObjectId& id : now.cut_markers) names.push_back(CutMarkerName(volume->id(), id));
-  if (!options.deletes_orphans || !now.alone || names.empty()) return absl::OkStatus();
+  if (!options.deletes_orphans || !now.alone || (useless.empty() && now.cut_markers.empty()))
+    return absl::OkStatus();
   JFS_RETURN_IF_ERROR(context_.volumes->Refresh({volume->number()}));
   if (context_.volumes->AuthorityOf(search.authority.master_state(), volume->number()).role() !=
       StoreRole::kOwner) {
     return absl::AbortedError("the volume has got another owner, or the masters have lost changes");
   }
+  std::vector<std::string> names;
+  for (const ObjectId& id : useless) names.push_back(volume->NameOf(id));
+  for (const ObjectId& id : now.cut_markers) names.push_back(CutMarkerName(volume->id(), id));
   for (const absl::Status& deleted : DeleteObjects(context_, volume, names)) {
     JFS_RETURN_IF_ERROR(deleted);
   }
