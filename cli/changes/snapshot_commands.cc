@@ -18,17 +18,29 @@
 #include "core/base/concat.h"
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/client/trash_roots.h"
+#include "os/wall_clock.h"
 
 namespace jfs::cli {
 namespace {
 
 using client::WithoutUnprintable;
 using ::hadoop::hdfs::SnapshotStatusProto;
+using ::hadoop::hdfs::SnapshottableDirectoryStatusProto;
 
-std::string ShownSchedule(const ::hadoop::hdfs::SnapshotScheduleProto& schedule) {
+bool IsOverdue(const SnapshottableDirectoryStatusProto& root) {
+  // For a failover, and for clocks that differ.
+  constexpr uint64_t kGraceSeconds = 60;
+  const uint64_t period = (root.schedule().everyseconds() + kGraceSeconds) * 1000;
+  return root.has_lastscheduled() && os::WallNow().value > root.lastscheduled() + period;
+}
+
+std::string ShownSchedule(const SnapshottableDirectoryStatusProto& root) {
+  const ::hadoop::hdfs::SnapshotScheduleProto& schedule = root.schedule();
   if (schedule.everyseconds() == 0) return "none";
-  return Concat("every ", absl::FormatDuration(absl::Seconds(schedule.everyseconds())), ", keep ",
-                schedule.keep());
+  std::string text = Concat("every ", absl::FormatDuration(absl::Seconds(schedule.everyseconds())),
+                            ", keep ", schedule.keep());
+  if (!IsOverdue(root)) return text;
+  return Concat(text, "; OVERDUE, none since ", FormatSecond(WallMillis(root.lastscheduled())));
 }
 
 std::string ShownDurability(const SnapshotStatusProto& snapshot, bool mirrored) {
@@ -109,12 +121,13 @@ Result<void> PrintSnapshottable(client::FileSystem* fs, bool json) {
     const std::string path = ChildOf(parent.empty() ? "/" : parent, root.dirstatus().path());
     table.AddRow({WithoutUnprintable(path), Concat(root.snapshot_number()),
                   root.has_keptbytes() ? ShownSize(root.keptbytes()) : "unknown",
-                  ShownSchedule(root.schedule())});
+                  ShownSchedule(root)});
     all.push_back({{"path", path},
                    {"snapshots", root.snapshot_number()},
                    {"kept_bytes", root.keptbytes()},
                    {"every", uint64_t{root.schedule().everyseconds()} * 1000},
-                   {"keep", root.schedule().keep()}});
+                   {"keep", root.schedule().keep()},
+                   {"overdue", IsOverdue(root)}});
   }
   if (json) {
     PrintJson({{"directories", all}});

@@ -133,7 +133,9 @@ class WriteSetup {
     // The client begins a new block elsewhere. It only goes on with what it has written before.
     if (!downstream.ok() && is_new) claim_->Remove(std::nullopt);
     JFS_ASSIGN_OR_RETURN(downstream_, std::move(downstream));
-    return copied;
+    if (copied.ok() || !known_->block.object.lost) return copied;
+    return {copied.code(), Concat("the block has a missing or corrupt object (see nameraft fsck): ",
+                                  copied.message())};
   }
 
   // A writer connects to an address. If this server has taken that from another one since, no block

@@ -70,7 +70,7 @@ def test_commands(check, nameraft, cluster, work):
         check.prints(report, '"kept_bytes": 3000', nameraft(report, "--json"))
     for flags in "-r", "-r -skipTrash":
         check.prints(f"-rm {flags}", "already has snapshots", nameraft(f"fs -rm {flags} /top"))
-    check.that("-rm in a snapshot", not nameraft("fs -rm /top/d/.snapshot/a/moved").ok)
+    check.prints("-rm in a snapshot", "read-only snapshot", nameraft("fs -rm /top/d/.snapshot/a/moved"))
 
     check.prints("its own trash", "/top/d/.Trash/", nameraft("fs -rm /top/d/there"))
     check.prints("which is for all users", "1777", nameraft("fs -stat %a /top/d/.Trash"))

@@ -1,6 +1,8 @@
 #include <optional>
 #include <string_view>
 
+#include "absl/strings/match.h"
+
 #include "cli/fs/commands/commands.h"
 #include "cli/fs/files/trash.h"
 #include "core/base/concat.h"
@@ -39,7 +41,8 @@ class RemoveCommand : public Command {
   }
   Result<void> ProcessItem(Item* item) override {
     if (item->is_directory() && !directories_) return IsDirectory(item->shown);
-    if (!skip_trash_) {
+    // The masters refuse both, but only for a deletion do they say why.
+    if (!skip_trash_ && !absl::StrContains(item->where(), "/.snapshot/")) {
       const Result<bool> moved = MoveToTrash(*session_, *item);
       if (!moved.ok()) {
         Failure failure = moved.failure();

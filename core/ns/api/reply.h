@@ -374,6 +374,7 @@ struct BlockFaults {
     std::string path;
     Block block;  // only the id if a forced recovery has removed it
     BlockFault fault = BlockFault::kNone;
+    uint64_t stamp = 0;  // of the extent that is missing or corrupt; not encoded
 
     static void Fields(auto& a, auto& self) {
       a(self.ns, self.file_id, self.path, self.block, self.block.object);
@@ -426,6 +427,7 @@ struct SnapshotList {
     FileStatus status;
     SnapshotCounts counts;
     SnapshotSchedule schedule;
+    WallMillis taken = {};  // the last scheduled snapshot, or when the schedule was set
 
     friend bool operator==(const Root&, const Root&) = default;
   };

@@ -83,7 +83,8 @@ absl::Status ListKeptFault(const State& state, const kv::View& view, const Fault
                             extent.file_id,
                             path.text(),
                             {row.block, 0, extent.object.bytes, extent.object},
-                            row.record.fault});
+                            row.record.fault,
+                            row.stamp});
   return absl::OkStatus();
 }
 
@@ -108,7 +109,7 @@ absl::Status ListFault(const State& state, const kv::View& view, const FaultRow&
   if (block.id != row.block) block = Block{.id = row.block};
   const std::string directory = file.parent->root_of != 0 ? "" : state.tree.PathOf(file.parent);
   faults->blocks.push_back(
-      {file.ns, file.record.id, directory + "/" + file.name, block, row.record.fault});
+      {file.ns, file.record.id, directory + "/" + file.name, block, row.record.fault, row.stamp});
   return absl::OkStatus();
 }
 

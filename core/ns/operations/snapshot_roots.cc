@@ -22,9 +22,10 @@ SnapshotList::Root DescribeRoot(const State& state, const Directory& directory) 
   const auto known = state.snapshots.roots().find(directory.id);
   FileStatus status = StatusOf(directory, StoragePolicy::kNone);
   status.name = directory.name;
-  return {
-      state.tree.PathOf(&directory), std::move(status), directory.features().snapshots,
-      known == state.snapshots.roots().end() ? SnapshotSchedule() : known->second.record.schedule};
+  const SnapshotRootRecord record =
+      known == state.snapshots.roots().end() ? SnapshotRootRecord() : known->second.record;
+  return {state.tree.PathOf(&directory), std::move(status), directory.features().snapshots,
+          record.schedule, record.taken};
 }
 
 absl::Status ListRoots(const State& state, const kv::View& view, const CallContext& call,

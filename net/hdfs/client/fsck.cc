@@ -33,13 +33,20 @@ std::optional<ns::Object> FindObjectOf(const LocatedBlock& block) {
 }
 
 // Names the object that an operator has to put back. Only data servers know the volume's folder.
-std::string DescribeObject(const LocatedBlock& block) {
+// A check ends at the first bad one, which has the stamp `marked`. Release 0.4.0 sends 0.
+std::string DescribeObject(const LocatedBlock& block, uint64_t marked) {
   const std::optional<ns::Object> object = FindObjectOf(block);
   if (!object.has_value() || !object->exists()) return "marked by a data server";
-  std::string text = object->base.empty() ? "a data server has marked its object"
-                                          : "a data server has marked one of its objects";
-  for (const ns::Extent& extent : object->extents())
-    text += Concat(" ", absl::Hex(block.b().blockid()), "_", absl::Hex(extent.stamp));
+  const auto name = [&](uint64_t stamp) {
+    return Concat(" ", absl::Hex(block.b().blockid()), "_", absl::Hex(stamp));
+  };
+  if (object->base.empty()) return "a data server has marked its object" + name(object->stamp);
+  std::string text = object->HasExtent(marked) ? Concat("a data server has marked its object",
+                                                        name(marked), "; these may be bad too:")
+                                               : "a data server has marked one of its objects";
+  for (const ns::Extent& extent : object->extents()) {
+    if (extent.stamp != marked) text += name(extent.stamp);
+  }
   return text;
 }
 
@@ -134,6 +141,7 @@ class FsckRun {
     } else {
       known_[{fault.block(), IsInSnapshot(fault.path())}] =
           fault.fault() == BlockFault::MISSING ? Health::kMissing : Health::kCorrupt;
+      marked_stamps_[fault.block()] = fault.objectstamp();
     }
   }
 
@@ -328,7 +336,8 @@ class FsckRun {
     if (!options_.list_corrupt) {
       Print(path, missing ? ": MISSING" : ": CORRUPT", " block ", name, " of ",
             block.b().numbytes(), " B at offset ", block.offset(), ": ",
-            health.why.empty() ? DescribeObject(block) : health.why);
+            health.why.empty() ? DescribeObject(block, marked_stamps_[block.b().blockid()])
+                               : health.why);
     } else if (!options_.print(Concat(name, "\t", WithoutUnprintable(path)))) {
       cancelled_ = true;
     }
@@ -397,7 +406,8 @@ class FsckRun {
 
   // By block, and by whether only snapshots have the bad object.
   std::map<std::pair<uint64_t, bool>, Health> known_;
-  std::set<uint64_t> incomplete_;  // ids of files
+  std::map<uint64_t, uint64_t> marked_stamps_;  // by block
+  std::set<uint64_t> incomplete_;               // ids of files
   std::vector<Entry> batch_;
   size_t batch_size_ = 0;  // its entries and their blocks
 

@@ -23,7 +23,7 @@ using enum BlockHealth::State;
 // Masters with files of one block each in the root directory. The block has the id of its file.
 class FlatTree : public CallChannel {
  public:
-  void AddFile(const std::string& name, uint64_t id, bool stored = true) {
+  void AddFile(const std::string& name, uint64_t id, bool stored = true, bool appended = false) {
     FileStatus& file = files[name] = MakeStatus(FileStatus::IS_FILE, name);
     file.set_fileid(id);
     LocatedBlocks* const all = file.mutable_locations();
@@ -38,7 +38,8 @@ class FlatTree : public CallChannel {
     block->set_offset(0);
     block->set_corrupt(false);
     blocks::BlockToken token{.ns = 1, .file_id = id};
-    if (stored) token.object = {.volume = 1, .stamp = id, .bytes = 10};
+    if (stored) token.object = {.volume = 1, .stamp = id, .bytes = appended ? 512u : 10u};
+    if (appended) token.object = token.object.ExtendedBy({1, id + 1, 600, 0, 512});
     block->mutable_blocktoken()->set_identifier(blocks::EncodeBlockToken(token));
     block->mutable_blocktoken()->set_password("");
     block->mutable_blocktoken()->set_kind("");
@@ -76,6 +77,7 @@ class FlatTree : public CallChannel {
     fault->set_block(it->first);
     fault->set_generationstamp(1);
     fault->set_bytes(10);
+    fault->set_objectstamp(it->first);
     fault->set_fault(it->second);
     out.set_next(it->first);
     return out.SerializeAsString();
@@ -160,6 +162,13 @@ TEST_F(FsckReportTest, JoinsWhatIsKnownAndWhatIsFound) {
   options_.list_corrupt = true;
   EXPECT_EQ(Check(), FsckResult::kCorrupt);
   EXPECT_EQ(report_, "blk_1\t/a\nblk_2\t/b\nThe filesystem under path '/' has 2 CORRUPT blocks\n");
+}
+
+TEST_F(FsckReportTest, NamesTheMarkedExtent) {
+  tree_.AddFile("appended", 7, /*stored=*/true, /*appended=*/true);
+  tree_.faults[7] = BlockFault::MISSING;
+  EXPECT_EQ(Check(), FsckResult::kCorrupt);
+  EXPECT_THAT(report_, HasSubstr("its object 7_7; these may be bad too: 7_8\n"));
 }
 
 TEST_F(FsckReportTest, AsksDataServersIfTheUserMayNotListFaults) {

@@ -107,6 +107,11 @@ Result<void> WritePipeline::Recover(Stage stage, absl::Status failure) {
           AddReplacement();
       } else if (retries_ < std::size(kWriterBackoff)) {
         std::this_thread::sleep_for(std::chrono::microseconds(kWriterBackoff[retries_++]));
+      } else if (stage == Stage::kAppend || stage == Stage::kAppendRecovery) {
+        // The fault may lie with the stored bytes.
+        return IoFailure(Concat("Cannot append to ", ShownBlock(block_.b()), " at ",
+                                DataAddressOf(block_.locs(0)).ToString(), ": ",
+                                MessageOf(failure)));
       } else {
         return blamed;
       }

@@ -75,6 +75,7 @@ void FillSnapshotRoot(const ns::SnapshotList::Root& in, SnapshottableDirectorySt
   out->set_parent_fullpath(in.path == "/" ? "" : ns::Path::Parse(in.path)->Parent());
   out->mutable_schedule()->set_everyseconds(in.schedule.every_seconds);
   out->mutable_schedule()->set_keep(in.schedule.keep);
+  if (in.schedule.every_seconds != 0) out->set_lastscheduled(in.taken.value);
   out->set_keptbytes(in.counts.usage.bytes);
 }
 

@@ -78,6 +78,7 @@ protocol::Answer AnswerBlockFaults(const protocol::ServiceFacts& /*facts*/,
     to->set_block(one.block.id);
     to->set_generationstamp(one.block.generation_stamp);
     to->set_bytes(one.block.bytes);
+    to->set_objectstamp(one.stamp);
     to->set_fault(static_cast<::jfs::jindo::BlockFaultProto::Fault>(one.fault));
   }
   if (page.next != 0) out.set_next(page.next);
