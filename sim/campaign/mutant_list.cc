@@ -21,7 +21,7 @@ using F = FaultKind;
 
 // Whole clusters look for all other bugs.
 constexpr std::pair<Tier, std::string_view> kBugsOfTier[] = {
-    {Tier::kRaft, "R01 R02 R03 R09 R10 R14 R15 R23 R27 R28 R30 R41 R42 N27"},
+    {Tier::kRaft, "R01 R02 R03 R09 R10 R14 R15 R23 R27 R28 R30 R31 R41 R42 N27"},
     {Tier::kNamespace, "N21 N41 N42"},
     {Tier::kMigration, "N43 N44 N45"},
     {Tier::kOperator, "D60 N40"},

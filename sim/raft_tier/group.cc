@@ -19,7 +19,7 @@ namespace jfs::sim::raft_tier {
 namespace {
 
 // Oracles for what a leader owes the operator. To break these rules loses no data, but makes a
-// cluster slow or fills its disks. Both functions can throw a Violation. `now` is the time of the
+// cluster slow or fills its disks. These functions can throw a Violation. `now` is the time of the
 // master's clock.
 
 // Call it after each step of a leader.
@@ -46,6 +46,20 @@ void CheckSilentFollowers(const Setup& setup, const Peer& leader, Micros now,
   if ((voters & SetOf(leader.id)) == 0 || IsMajority(answering, voters)) return;
   Violate("disk-low", Concat("n", leader.id.value,
                              " takes proposals, but each majority needs its nearly full disk"));
+}
+
+// Call it after each step of a leader.
+void CheckSnapshotBackoff(const Setup& setup, const Peers& peers, const Peer& leader, Micros now,
+                          const raft::Output& output) {
+  for (const raft::SendSnapshot& snapshot : output.send_snapshots) {
+    const size_t index = snapshot.to.value - 1;
+    // A leader starts afresh with a follower that has restarted, or that joins again.
+    if (peers[index]->starts > 1 || index >= setup.masters) continue;
+    if (now >= leader.memory->snapshot_failed_at[index] + raft::Config().heartbeat_interval)
+      continue;
+    Violate("snapshot", Concat("n", leader.id.value, " repeats a failed snapshot for n",
+                               snapshot.to.value, " without a backoff"));
+  }
 }
 
 // Call it after a tick of a master that led before it, and was not handing that over.
@@ -159,7 +173,11 @@ void Group::Step(Peer& peer, const raft::Input& input) {
   if (timeline_ != nullptr) ShowStep(peer, led, output);
   oracle_.SeeStep(peers_, peer, output);
   if (peer.leads()) {
-    if (!led) memory.heard_at.fill(now);
+    if (!led) {
+      memory.heard_at.fill(now);
+      memory.snapshot_failed_at = {};
+    }
+    CheckSnapshotBackoff(setup_, peers_, peer, now, output);
     CheckSilentFollowers(setup_, peer, now, input, output);
     for (const auto& one : peers_) oracle_.CheckLease(*one, ClockOf(*one));
   }
@@ -196,7 +214,7 @@ void Group::CarryOut(Peer& peer, raft::Output output) {
   }
   if (!output.committed.empty()) memory.committed = output.committed.end - 1;
   for (const raft::SendSnapshot& order : output.send_snapshots) {
-    memory.snapshots.push_back({order.to, memory.state});
+    memory.snapshots.push_back({order.to, memory.state, memory.role.term});
   }
   memory.log_reads.insert(memory.log_reads.end(), output.read_log.begin(), output.read_log.end());
 }
@@ -426,6 +444,8 @@ bool Group::EndSnapshot(Peer& peer, NodeId follower) {
   const auto snapshot = FindSnapshot(*peer.memory, follower);
   if (snapshot == peer.memory->snapshots.end()) return false;
   const raft::SnapshotSent sent = {follower, snapshot->installed, snapshot->content.at};
+  if (!sent.ok && snapshot->term == peer.memory->role.term)
+    peer.memory->snapshot_failed_at[follower.value - 1] = ClockOf(peer);
   peer.memory->snapshots.erase(snapshot);
   return Give(peer, sent);
 }

@@ -23,6 +23,7 @@ struct Memory {
   struct Snapshot {
     NodeId to;
     node::AppliedRow content;  // at index 0: there is nothing to send
+    raft::Term term;
     bool installed = false;
   };
 
@@ -43,6 +44,7 @@ struct Memory {
   // counts as having heard all.
   Micros written_at;
   std::array<Micros, kMostMasters> heard_at;
+  std::array<Micros, kMostMasters> snapshot_failed_at;  // in this term
 };
 
 // One master.
