@@ -73,7 +73,7 @@ absl::Status Drainer::Leave(Duration timeout) {
   }
   // Run may be waiting for the masters or the store.
   for (const ReplicaMap::Listed& one : context_.replicas->List()) {
-    if (one.has_writer) EvictWriter(Goal::kLeave, one, Micros()).IgnoreError();
+    if (one.has_writer) EvictWriter(Goal::kLeave, one).IgnoreError();
   }
   const MonitorLock lock(*monitor_);
   while (!result_.ok() && !absl::IsFailedPrecondition(result_) && !stopped_) {
@@ -160,14 +160,17 @@ void Drainer::Run() {
 
 absl::Status Drainer::EvacuateAll(Goal goal) {
   const std::vector<ReplicaMap::Listed> listed = context_.replicas->List();
-  const Micros began = context_.env->Now();
+  {
+    const MonitorLock lock(*monitor_);
+    first_answer_ = kNever;
+  }
   std::vector<absl::Status> results(listed.size());
   TaskGroup workers(context_.env);
   for (size_t first = 0; first < Capped(Knob::kEvacuatedAtOnce, listed.size()); ++first) {
     workers.Run([&, first] {
       for (size_t i = first; i < listed.size(); i += LimitOf(Knob::kEvacuatedAtOnce)) {
         if (listed[i].has_writer) {
-          results[i] = EvictWriter(goal, listed[i], began);
+          results[i] = EvictWriter(goal, listed[i]);
         } else if (goal != Goal::kEvict) {
           results[i] = listed[i].taken || context_.tasks->stopped()
                            ? absl::UnavailableError("it is being stored")
@@ -192,22 +195,30 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
                  listed[shown - results.begin()].block.file_id, ": ", shown->message(), disks)};
 }
 
-absl::StatusOr<bool> Drainer::AwaitTwoLiveWriters(const OpenBlock& block, Micros since) {
+absl::StatusOr<bool> Drainer::AwaitTwoLiveWriters(const OpenBlock& block) {
   const Duration poll = context_.options.poll_interval;
+  Micros since;
+  {
+    const MonitorLock lock(*monitor_);
+    first_answer_ = std::min(first_answer_, context_.env->Now());
+    // A leader that has stalled first works through old heartbeats, and takes them for new.
+    since = first_answer_ + poll / 4;
+  }
+  if (const Micros now = context_.env->Now(); now < since) context_.tasks->Sleep(since - now);
   while (!context_.tasks->stopped()) {
-    const Duration period = context_.env->Now() - since;
+    const Duration period = std::min(context_.env->Now() - since, kPollsToBeHeard * poll);
     const absl::StatusOr<ns::BlockState> live =
         context_.masters->Ask<ns::BlockState>(FindLiveWriters{block.file_id, block.id, period});
     if (absl::IsFailedPrecondition(live.status())) return true;  // the leader runs 0.4.0
     JFS_RETURN_IF_ERROR(live.status());
     if (ns::ServersIn(live->writers).size() >= 2) return true;
-    if (period >= kPollsToBeHeard * poll) break;
+    if (period == kPollsToBeHeard * poll) break;
     context_.tasks->Sleep(poll / 4);
   }
   return false;
 }
 
-absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica, Micros since) {
+absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
   const OpenBlock& block = replica.block;
   const auto stays = [&](bool passes, const char* text) {
     if (goal != Goal::kEvict) return Obstacle(passes, text);
@@ -215,9 +226,6 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica, 
                       Concat("/.reserved/.inodes/", block.file_id, " is not evicted: ", text));
     return absl::OkStatus();
   };
-  // It would give up this replica, which may be its last. Its next heartbeat tells it.
-  if (replica.pipeline_broken && goal != Goal::kLeave)
-    return stays(/*passes=*/true, "its writer has yet to replace another server");
   if (goal == Goal::kDrain && IsWithin(kPollsToFinish))
     return stays(/*passes=*/true, "it is being written");
   if (goal != Goal::kLeave) {
@@ -233,9 +241,13 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica, 
     if (width == 1)
       return stays(/*passes=*/false, "its writer has no other replica, and has to end the block");
     // An idle writer has not noticed a frozen server, and would give up its last replica.
-    JFS_ASSIGN_OR_RETURN(const bool has_other, AwaitTwoLiveWriters(block, since));
+    JFS_ASSIGN_OR_RETURN(const bool has_other, AwaitTwoLiveWriters(block));
+    // Of a server that has ended, its next heartbeat tells it.
+    if (context_.replicas->IsPipelineBroken(block.id))
+      return stays(/*passes=*/true, "its writer has yet to replace another server");
     if (!has_other) return stays(/*passes=*/true, "the other servers of its pipeline are silent");
     const MonitorLock lock(*monitor_);
+    if (goal == Goal::kDrain && this->goal() == Goal::kServe) return NotExamined();
     if (width > other_servers_ && (goal == Goal::kDrain || width > 2))
       return stays(/*passes=*/false, "no data server can replace this one in its pipeline");
   }

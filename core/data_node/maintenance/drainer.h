@@ -59,13 +59,14 @@ class Drainer {
   // These return OK if the disks are not needed, and FailedPrecondition if more attempts will not
   // change that soon. With kEvict, a replica that stays is no error.
   absl::Status EvacuateAll(Goal goal);
-  absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica, Micros since);
+  absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica);
   absl::Status Evacuate(Goal goal, const OpenBlock& listed);
   absl::Status StoreOpenBlock(const MasterState& master_state, const ns::BlockState& known,
                               ReplicaMap::Claim* claim);
 
-  // Returns whether two servers of the block's pipeline send a heartbeat after `since`, and soon.
-  absl::StatusOr<bool> AwaitTwoLiveWriters(const OpenBlock& block, Micros since);
+  // Returns whether two servers of the block's pipeline have sent a heartbeat during this pass, and
+  // in the last few seconds. Waits for that. REQUIRES: the leader has just answered.
+  absl::StatusOr<bool> AwaitTwoLiveWriters(const OpenBlock& block);
   // Returns whether so many poll intervals have not passed since the goal was set.
   bool IsWithin(Duration polls);
   bool AwaitsWriter(ns::BlockId block);
@@ -77,6 +78,7 @@ class Drainer {
   absl::Status eviction_result_;
   uint32_t other_servers_ = 0;
   Micros polled_, began_;
+  Micros first_answer_ = kNever;  // of the leader, in this pass
   std::map<ns::BlockId, Micros> evicted_;
   std::set<ns::BlockId> copied_;  // to the store, without the masters' knowledge
   absl::Status result_;           // of the last pass

@@ -271,11 +271,16 @@ std::vector<ReplicaMap::Listed> ReplicaMap::List() {
   const MonitorLock lock(*monitor_);
   std::vector<Listed> all;
   for (const auto& [id, entry] : entries_) {
-    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr, entry->disk,
-                   entry->pipeline_broken});
+    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr, entry->disk});
     all.back().block.id = id;
   }
   return all;
+}
+
+bool ReplicaMap::IsPipelineBroken(ns::BlockId id) {
+  const MonitorLock lock(*monitor_);
+  const auto at = entries_.find(id);
+  return at != entries_.end() && at->second->pipeline_broken;
 }
 
 void ReplicaMap::Evict(ns::BlockId id, Eviction how) {

@@ -69,9 +69,9 @@ class ReplicaMap {
     OpenBlock block;  // as in ListIdle; only the id if it has no files yet
     bool taken = false, has_writer = false;
     const Disk* disk = nullptr;
-    bool pipeline_broken = false;  // see Claim::NoteBrokenPipeline
   };
   std::vector<Listed> List();
+  bool IsPipelineBroken(ns::BlockId id);  // see Claim::NoteBrokenPipeline
   // Interrupts the writer of a block, if it has one.
   void Evict(ns::BlockId id, Eviction how);
 
