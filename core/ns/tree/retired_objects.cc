@@ -20,7 +20,7 @@ SnapshotSet FindSnapshotSet(Transaction* tx, const FileRecord& file) {
   const auto place = ReadFilePlace(tx->view(), file.id);
   tx->Fail(place.status());
   if (!place.ok() || !place->has_value()) return {};
-  return tx->SnapshotSetOf(tx->tree().FindCached((*place)->directory), file);
+  return tx->snapshots().SnapshotSetOf(tx->tree().FindCached((*place)->directory), file);
 }
 
 // REQUIRES: the snapshot contains the file.
