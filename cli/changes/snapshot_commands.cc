@@ -16,6 +16,7 @@
 #include "cli/common/target.h"
 #include "cli/fs/text/text_table.h"
 #include "core/base/concat.h"
+#include "core/ns/api/schedule_time.h"
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/client/trash_roots.h"
 #include "os/wall_clock.h"
@@ -29,9 +30,11 @@ using ::hadoop::hdfs::SnapshottableDirectoryStatusProto;
 
 bool IsOverdue(const SnapshottableDirectoryStatusProto& root) {
   // For a failover, and for clocks that differ.
-  constexpr uint64_t kGraceSeconds = 60;
-  const uint64_t period = (root.schedule().everyseconds() + kGraceSeconds) * 1000;
-  return root.has_lastscheduled() && os::WallNow().value > root.lastscheduled() + period;
+  constexpr uint64_t kGraceMillis = 60'000;
+  const uint32_t every = root.schedule().everyseconds();
+  if (!root.has_lastscheduled() || every == 0) return false;
+  return os::WallNow() >
+         ns::NextScheduledAfter(WallMillis(root.lastscheduled()), every) + kGraceMillis;
 }
 
 std::string ShownSchedule(const SnapshottableDirectoryStatusProto& root) {

@@ -12,6 +12,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/api/error_text.h"
+#include "core/ns/api/schedule_time.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/recovery/recovery.h"
@@ -560,8 +561,8 @@ Namespace::ScheduleLag Namespace::schedule_lag(WallMillis now) const {
     const auto [earlier, later] = std::minmax(now, record.taken);
     const uint64_t age = (later.value - earlier.value) / 1000;
     lag.age = std::max(lag.age, age);
-    lag.overdue =
-        std::max(lag.overdue, age - std::min<uint64_t>(age, record.schedule.every_seconds));
+    const WallMillis next = NextScheduledAfter(earlier, record.schedule.every_seconds);
+    if (later > next) lag.overdue = std::max(lag.overdue, (later.value - next.value) / 1000);
   }
   return lag;
 }

@@ -42,7 +42,7 @@ class RemoveCommand : public Command {
   Result<void> ProcessItem(Item* item) override {
     if (item->is_directory() && !directories_) return IsDirectory(item->shown);
     // The masters refuse both, but only for a deletion do they say why.
-    if (!skip_trash_ && !absl::StrContains(item->where(), "/.snapshot/")) {
+    if (!skip_trash_ && !absl::StrContains(item->where() + "/", "/.snapshot/")) {
       const Result<bool> moved = MoveToTrash(*session_, *item);
       if (!moved.ok()) {
         Failure failure = moved.failure();

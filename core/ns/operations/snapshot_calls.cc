@@ -13,6 +13,7 @@
 #include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/refusal.h"
+#include "core/ns/api/schedule_time.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/operations/snapshot_roots.h"
@@ -281,7 +282,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext&, const RunSche
   SnapshotRootRecord record = known->second.record;
   const WallMillis now = tx->clock();
   if (!record.IsDue(now)) return Reply{};
-  record.due = WallMillis((now.value / record.interval_millis() + 1) * record.interval_millis());
+  record.due = NextScheduledAfter(now, record.schedule.every_seconds);
 
   JFS_ASSIGN_OR_RETURN(Directory* const root, tx->tree().Find(tx->view(), op.root));
   const bool live = tx->tree().IsLive(root);

@@ -292,6 +292,16 @@ TEST_F(SnapshotTest, ScheduleGoesOnAfterTheClockWasAhead) {
   EXPECT_TRUE(world_.ns().DueSchedules(now).empty());
 }
 
+TEST_F(SnapshotTest, ScheduleIsOverdueFromTheNextMultipleOfItsInterval) {
+  constexpr uint64_t kDay = 86'400'000;
+  const uint64_t midnight = (world_.wall / kDay + 2) * kDay;
+  world_.wall = midnight - 60'000;
+  Do(ScheduleSnapshots{"/d", {.every_seconds = kDay / 1000, .keep = 9}});
+  Do(RunSchedule{IdOf(world_, "/d")});
+  EXPECT_EQ(world_.ns().schedule_lag(WallMillis(midnight)).overdue, 0u);
+  EXPECT_EQ(world_.ns().schedule_lag(WallMillis(midnight + 900'000)).overdue, 900u);
+}
+
 TEST_F(SnapshotTest, SchedulePausesInTheTrash) {
   const RunSchedule run{IdOf(world_, "/d")};
   Do(ScheduleSnapshots{"/d", {.every_seconds = 60, .keep = 9}});
