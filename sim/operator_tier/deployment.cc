@@ -31,6 +31,7 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   config.flush_after_log_bytes = config.log.segment_bytes = 64 << 10;
   config.limits.retry_cache_millis = ClientPorts::kRetryCacheTime / kMillisecond;
   config.retry_cache_bytes_per_user = kRetryCacheShare;
+  config.subtree_rows_per_step = kSubtreeRowsPerStep;
   // Writers keep their files open without renewing their leases.
   config.file_leases.soft = config.file_leases.hard = 24 * 3600 * kSecond;
   for (uint64_t id = 1; id <= masters; ++id) config.raft.initial_members.emplace_back(id);

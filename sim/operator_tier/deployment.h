@@ -25,6 +25,7 @@ namespace jfs::sim {
 class Deployment final : public MasterGroup, private ProcessHost, private NetworkHost {
  public:
   static constexpr uint64_t kRetryCacheShare = 4 << 10;  // bytes for each user
+  static constexpr uint32_t kSubtreeRowsPerStep = 3;
 
   // `number` is unique in the run. The masters do not run yet.
   Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,

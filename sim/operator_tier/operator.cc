@@ -36,10 +36,17 @@ constexpr uint64_t kMaxSteps = 100;
 constexpr struct {
   const char* name;
   std::unique_ptr<Actor> (*make)();
-} kFeatures[] = {{"schedules", &MakeScheduleActor},    {"trash", &MakeTrashActor},
-                 {"inotify", &MakeWatchActor},         {"quotas", &MakeQuotaActor},
-                 {"cycles", &MakeCycleActor},          {"floods", &MakeFloodActor},
-                 {"corruption", &MakeCorruptionActor}, {"captures", &MakeCaptureActor}};
+} kFeatures[] = {{"schedules", &MakeScheduleActor},
+                 {"trash", &MakeTrashActor},
+                 {"inotify", &MakeWatchActor},
+                 {"quotas", &MakeQuotaActor},
+                 {"cycles", &MakeCycleActor},
+                 {"floods", &MakeFloodActor},
+                 {"corruption", &MakeCorruptionActor},
+                 {"captures", &MakeCaptureActor},
+                 {"typos", &MakeTypoActor},
+                 {"diffs", &MakeDiffActor},
+                 {"subtrees", &MakeSubtreeActor}};
 
 class Operator {
  public:

@@ -61,6 +61,12 @@ std::unique_ptr<Actor> MakeCorruptionActor();
 // Reports lengths for more files than a snapshot can capture, which must cost no other user's
 // bytes.
 std::unique_ptr<Actor> MakeCaptureActor();
+// Asks for impossible changes of the masters, and calls a wrong port. Neither may have an effect.
+std::unique_ptr<Actor> MakeTypoActor();
+// Compares a snapshot in slices, also as a user who must not see all of it.
+std::unique_ptr<Actor> MakeDiffActor();
+// Takes a permission away while a recursive delete is being checked, which must then fail.
+std::unique_ptr<Actor> MakeSubtreeActor();
 
 }  // namespace jfs::sim
 
