@@ -13,8 +13,10 @@
 #include "core/ns/api/error_text.h"
 #include "core/ns/api/migration.h"
 #include "core/ns/recovery/fsck.h"
+#include "sim/migration_tier/hostile_steps.h"
 #include "sim/migration_tier/source_hdfs.h"
 #include "sim/namespace_tier/production.h"
+#include "sim/namespace_tier/state_drill.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -52,7 +54,9 @@ class MigrationRun {
 
   void TakeAnyTurn() {
     const uint64_t kind = dice_.Between(0, 999);
-    if (kind < 400) return source_.Change();
+    if (kind < 380) return source_.Change();
+    if (kind < 390) return ReadEarly();
+    if (kind < 400) return TryHostileSteps();
     if (kind < 550) return Follow();
     if (kind < 630) return Copy();
     if (kind < 900) return Deliver();
@@ -79,9 +83,25 @@ class MigrationRun {
     Apply(ns::FinishDeletes{});
   }
 
+  static ns::CommandBatch BatchOf(ns::Operation operation, bool superuser = true) {
+    return {WallMillis(1'000'000), 1, {{1, {"hdfs", {}, superuser, ""}, {}, std::move(operation)}}};
+  }
+
+  StateDrill drill() { return {world_, &masters_->store(), masters_->index(), bugs_, &random_}; }
+
+  void DrillCall(const ns::CommandBatch& batch) {
+    if (!migration().active()) return;
+    const ns::ReadRequest read{1, {"hdfs", {}, true, ""}, ns::GetMigration{0, 4}};
+    if (dice_.Fault(FaultKind::kStateRot, {1, 30})) {
+      drill().FailReads(batch);
+      drill().FailReads(read);
+    }
+    if (dice_.Fault(FaultKind::kRot, {1, 60})) drill().Corrupt(batch, read);
+  }
+
   ns::Reply Apply(ns::Operation operation, bool superuser = true) {
-    history_.push_back(
-        {WallMillis(1'000'000), 1, {{1, {"hdfs", {}, superuser, ""}, {}, std::move(operation)}}});
+    history_.push_back(BatchOf(std::move(operation), superuser));
+    DrillCall(history_.back());
     ns::Reply reply = masters_->Apply(history_.back()).front();
     world_->Note(masters_->get().state_hash());
     if (reply.code != ns::Code::kOk) {
@@ -103,6 +123,12 @@ class MigrationRun {
   template <typename Value>
   Value Ask(ns::Query query) const {
     return Expect<Value>(masters_->Read({1, {"hdfs", {}, true, ""}, std::move(query)}));
+  }
+
+  ns::MigrationPage ListUnfinished(ns::InodeId after, uint32_t limit) const {
+    ns::MigrationPage page;
+    CHECK(DecodeRecord(Ask<ns::EncodedMigration>(ns::GetMigration{after, limit}).bytes, &page));
+    return page;
   }
 
   void Send(const ns::MigrationStep& step) {
@@ -146,8 +172,7 @@ class MigrationRun {
 
   void Copy() {
     if (phase() == Phase::kAborting) return;
-    ns::MigrationPage page;
-    CHECK(DecodeRecord(Ask<ns::EncodedMigration>(ns::GetMigration{listed_, 4}).bytes, &page));
+    const ns::MigrationPage page = ListUnfinished(listed_, 4);
     listed_ = page.next;
     for (const ns::MigrationPage::File& file : page.files) {
       for (const ns::MissingBlock& block : file.blocks) {
@@ -229,6 +254,35 @@ class MigrationRun {
       Violate("migration", "any user can abort it");
   }
 
+  // Clients may read during the migration, but must not take a missing block for a hole.
+  void ReadEarly() {
+    for (const auto& [path, inode] : source_.tree()) {
+      const ns::Reply reply =
+          masters_->Read({1, {"hdfs", {}, true, ""}, ns::GetBlockLocations{path + "/"}});
+      const auto* const file = std::get_if<ns::BlockLocations>(&reply.value);
+      const auto is_missing = [](const ns::Block& block) { return !block.object.exists(); };
+      if (file != nullptr && std::ranges::any_of(file->blocks, is_missing))
+        Violate("migration", path + " can be opened before it is copied");
+    }
+    if (masters_->Read({1, {.user = "mallory"}, ns::GetMigration{0, 4}}).code == ns::Code::kOk)
+      Violate("migration", "any user can list the files that it copies");
+    if (migration().active() &&
+        masters_->Read({1, {"hdfs", {}, true, ""}, ns::ListEvents{}}).code == ns::Code::kOk)
+      Violate("migration", "inotify serves a migration, which has no events");
+  }
+
+  void TryHostileSteps() {
+    if (!world_->Possible(FaultKind::kNetCorrupt)) return;
+    const ns::MigrationPage page = ListUnfinished(0, random_.Chance(1, 4) ? 0 : 2000);
+    for (int i = 0; i < 4; ++i) {
+      ns::CommandBatch batch = BatchOf(ns::Advance{});
+      for (const ns::MigrationStep& step : DrawHostileSteps(source_, page, &random_))
+        batch.commands.push_back(BatchOf(ns::EncodeStep(migration().id, step)).commands.front());
+      drill().ExpectHarmless(batch, "hostile steps");
+      if (random_.Chance(1, 4)) drill().FailReads(batch);
+    }
+  }
+
   // Goes back to a backup. Workers and the follower go on, but a cutover does not wait so long.
   void Restore() {
     world_->Trace("!operator", "restores a backup");
@@ -281,6 +335,7 @@ class MigrationRun {
   const PlantedBugs bugs_;
   Dice dice_;
   SourceHdfs source_;
+  Random random_{world_->Draw(Stream::kOracle, {})};        // for the drills
   std::map<uint64_t, std::vector<ns::SourceEdit>> images_;  // by txid
   std::optional<model::Production> masters_;
   std::vector<ns::CommandBatch> history_;

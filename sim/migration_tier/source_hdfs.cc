@@ -200,6 +200,13 @@ void SourceHdfs::SetAttribute(const std::string& path) {
   Inode& inode = tree_.at(path);
   // The quota is exceeded at once, and must stop neither the replay nor the workers.
   if (inode.block_size == 0 && dice_.Percent(20)) return Log({ns::SetQuota{path + "/", 1, 1}});
+  if (inode.block_size == 0 && dice_.Percent(20)) {
+    inode.mtime = now_;  // as by a snapshot
+    return Log({ns::TouchDirectory{path + "/"}});
+  }
+  // A read of a worker, or an earlier one.
+  if (dice_.Percent(10))
+    return Log({ns::SetTimes{path + "/", {}, WallMillis(dice_.Between(0, 1) * 2'000'000)}});
   inode.mode = static_cast<uint16_t>(dice_.Between(0, 01777));
   Log({ns::SetPermission{path + "/", inode.mode}});
   inode.xattr = Concat(now_.value);

@@ -1,6 +1,7 @@
 #include "sim/namespace_tier/hostile_calls.h"
 
 #include <memory>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -65,11 +66,139 @@ ns::Command AnyAdministration(const ns::Namespace& state, Random* random) {
   return command;
 }
 
+using Visitor = std::function<void(const ns::ReadRequest&)>;
+
+// Asks about all that the answers mention.
+class Inquirer {
+ public:
+  Inquirer(const ns::Namespace& state, const kv::View& rows, Random* random, Visitor visit)
+      : state_(state), rows_(rows), random_(*random), visit_(std::move(visit)) {}
+
+  const absl::Status& first_error() const { return first_error_; }
+
+  // Returns an empty value unless the answer is a T.
+  template <typename T = std::monostate>
+  T Ask(ns::Query query) {
+    ns::ReadRequest request{1, model::CallGenerator::Superuser(), std::move(query)};
+    if (random_.Chance(1, 8)) request.caller = {.user = "alice"};
+    if (visit_) visit_(request);
+    ns::Reply reply;
+    first_error_.Update(state_.FindLargeCheck(rows_, &request, 1).status());
+    first_error_.Update(state_.Read(rows_, request, &reply));
+    T* const value = std::get_if<T>(&reply.value);
+    return value != nullptr ? std::move(*value) : T();
+  }
+
+  void AskAboutCluster(const std::string& odd_path) {
+    for (const ns::Query& query : std::initializer_list<ns::Query>{
+             ns::ListVolumes{}, ns::ListBlockRecoveries{}, ns::ListBlockFaults{},
+             ns::ListDeadObjects{.dead_for_millis = 0}, ns::ListOpenFiles{},
+             ns::ListOpenFiles{.below = odd_path}, ns::FindBlock{}, ns::FindCapture{},
+             ns::ListSnapshots{odd_path}, ns::ListCaptures{.limit = 1}, ns::ListEvents{},
+             ns::GetMigration{0, 100}}) {
+      Ask(query);
+    }
+    for (const auto& used : Ask<ns::UsedObjects>(ns::ListUsedObjects{}).objects)
+      Ask(ns::FindExtent{used.file_id, used.block, random_.Chance(1, 4) ? 0 : used.stamp});
+    for (const ns::Capture& capture : Ask<ns::Captures>(ns::ListCaptures{}).captures)
+      Ask(ns::FindCapture{capture.block.id, capture.snapshot});
+    for (const ns::Zone& zone : Ask<ns::ZoneList>(ns::ListZones{}).zones)
+      Ask(ns::ListOldEdeks{zone.id});
+    Ask(ns::ListZones{.limit = 1});
+  }
+
+  void AskAboutTree(const std::string& odd_path) {
+    // A corrupt tree can have a cycle.
+    constexpr size_t kMostPaths = 60;
+    std::vector<std::string> paths = {odd_path, "/"};
+    for (const auto& root : Ask<ns::SnapshotList>(ns::ListSnapshots{}).roots) {
+      const auto snapshots = Ask<ns::SnapshotList>(ns::ListSnapshots{root.path}).snapshots;
+      if (snapshots.empty()) continue;
+      const std::string& name = snapshots[random_.Below(snapshots.size())].status.name;
+      paths.push_back(ChildPath(root.path, ".snapshot/" + name));
+      ns::DiffSnapshots diff{root.path, name, "", "", 3};
+      diff.cursor = Ask<ns::SnapshotDiff>(diff).cursor;
+      if (random_.Chance(1, 2)) diff.cursor = "?" + diff.cursor;
+      Ask(diff);
+    }
+    for (size_t i = 0; i < std::min(paths.size(), kMostPaths); ++i) {
+      const std::string path = paths[i];
+      AskAboutPath(path);
+      const ns::GetListing all{path, "", 1000, /*need_locations=*/true};
+      for (const ns::FileStatus& entry : Ask<ns::Listing>(all).entries)
+        paths.push_back(ChildPath(path, entry.name));
+    }
+  }
+
+ private:
+  static std::string ChildPath(const std::string& path, const std::string& name) {
+    return Concat(path == "/" ? "" : path, "/", name);
+  }
+
+  void AskAboutPath(const std::string& path) {
+    using Wanted = ns::GetFileInfo::Wanted;
+    Ask(ns::GetFileInfo{path, random_.Chance(1, 2) ? Wanted::kFile : Wanted::kInode});
+    Ask(ns::GetContentSummary{path});
+    Ask(ns::GetXAttrs{path, {}});
+    Ask(ns::ListSnapshots{path});
+    first_error_.Update(state_.LeaseAt(rows_, 1, path).status());
+    const auto file = Ask<ns::BlockLocations>(ns::GetBlockLocations{path});
+    for (const ns::Block& block : file.blocks) Ask(ns::FindBlock{file.file_id, block.id});
+    Ask(ns::GetListing{path, Concat("/.reserved/.inodes/", random_.Between(16'384, 16'400)), 1});
+  }
+
+  const ns::Namespace& state_;
+  const kv::View& rows_;
+  Random& random_;
+  const Visitor visit_;
+  absl::Status first_error_;
+};
+
+// Returns a call with arguments that no client sends, about a directory or a capture that exists.
+ns::Command AnyOddCall(const ns::Namespace& state, const kv::View& rows, Random* random) {
+  Inquirer inquirer(state, rows, random, nullptr);
+  const auto pick = [random](const auto& all) {
+    return all.empty() ? typename std::decay_t<decltype(all)>::value_type()
+                       : all[random->Below(all.size())];
+  };
+  const auto root = pick(inquirer.Ask<ns::SnapshotList>(ns::ListSnapshots{}).roots);
+  const auto snapshot =
+      pick(inquirer.Ask<ns::SnapshotList>(ns::ListSnapshots{root.path}).snapshots);
+  const ns::FileStatus top = pick(inquirer.Ask<ns::Listing>(ns::GetListing{"/", ""}).entries);
+  const ns::FileStatus inner =
+      pick(inquirer.Ask<ns::Listing>(ns::GetListing{"/" + top.name, ""}).entries);
+  const ns::Capture capture = pick(inquirer.Ask<ns::Captures>(ns::ListCaptures{}).captures);
+  const std::string name = pick(std::vector<std::string>{"", ".snapshot", "a/b", "..", "s"});
+  ns::Object tail{static_cast<uint32_t>(random->Between(1, 2)), capture.block.generation_stamp + 1};
+  tail.start = random->Below(3) * ns::kExtentAlignment;
+  tail.bytes = tail.start + 1 + random->Below(2 * capture.block.bytes + 1);
+  const ns::Operation operations[] = {
+      ns::CreateSnapshot{root.path, name},
+      ns::RenameSnapshot{root.path, snapshot.status.name, name},
+      ns::DeleteSnapshot{root.path, snapshot.status.name},
+      ns::ScheduleSnapshots{root.path, {1, random->Chance(1, 2) ? 1u : 70'000u}},
+      ns::RunSchedule{root.status.id},
+      ns::AllowSnapshots{Concat("/", top.name, "/", inner.name, "/below")},
+      ns::Rename2{"/" + top.name, random->Chance(1, 2) ? root.path : "/.reserved", true},
+      // The verdict of a check that the tree has outrun.
+      ns::Delete{"/" + top.name,
+                 true,
+                 {top.id, pick(std::vector<ns::InodeId>{0, 1, top.id}),
+                  pick(std::vector<std::string>{"", "gone", inner.name})}},
+      ns::StoreCapture{capture.block.id, capture.snapshot, capture.last_stamp + random->Below(2),
+                       tail}};
+  ns::Command command{
+      1, model::CallGenerator::Superuser(), {}, operations[random->Below(std::size(operations))]};
+  if (std::holds_alternative<ns::Delete>(command.operation) && random->Chance(2, 3))
+    command.caller = {.user = top.owner};
+  return command;
+}
+
 }  // namespace
 
-void TryHostileCommands(const model::Production& state, const ns::CommandBatch& next,
+void TryHostileCommands(const kv::MemoryStore& state, uint64_t index, const ns::CommandBatch& next,
                         const std::vector<ns::Command>& earlier, PlantedBugs bugs, Random* random) {
-  kv::MemoryStore rows(state.store().contents());
+  kv::MemoryStore rows(state.contents());
   const std::unique_ptr<ns::Namespace> copy = ns::Namespace::Open(rows, bugs).value();
   bool only_clients = copy->recovery().state == ns::RecoveryState::kNone;
   const uint64_t mix = random->Below(3);
@@ -80,6 +209,7 @@ void TryHostileCommands(const model::Production& state, const ns::CommandBatch& 
       command = mix == 1 || earlier.empty() ? AnyAdministration(*copy, random)
                                             : earlier[random->Below(earlier.size())];
     }
+    if (mix > 0 && random->Chance(1, 4)) command = AnyOddCall(*copy, rows, random);
     if (mix == 0 || random->Chance(1, 3)) command = AlterArguments(command, random);
     if (random->Chance(1, 10)) command.caller.user = "mallory";
     only_clients &= !command.caller.superuser && mix == 0;
@@ -88,7 +218,7 @@ void TryHostileCommands(const model::Production& state, const ns::CommandBatch& 
     kv::WriteBatch changes;
     std::vector<ns::Reply> replies;
     const absl::Status applied =
-        copy->Apply(rows, state.index() + i,
+        copy->Apply(rows, index + i,
                     ns::EncodeCommandBatch(
                         {.wall = WallMillis(next.wall.value + later), .commands = {command}}),
                     &changes, &replies);
@@ -109,70 +239,12 @@ void TryHostileCommands(const model::Production& state, const ns::CommandBatch& 
   }
 }
 
-void TryLateDuplicates(const model::Production& state, const std::vector<ns::Command>& earlier,
-                       PlantedBugs bugs) {
-  // While a file is open, only the retry cache tells a duplicate from a newer report.
-  ns::CommandBatch late = {.commands = earlier};
-  std::erase_if(late.commands, [&](const ns::Command& one) {
-    const auto* const store = std::get_if<ns::StoreBlock>(&one.operation);
-    const ns::InodeId file =
-        store != nullptr ? store->file_id : std::get<ns::EndBlockRecovery>(one.operation).file_id;
-    return state.get().LeaseOf(file).has_value();
-  });
-  kv::MemoryStore rows(state.store().contents());
-  kv::WriteBatch changes;
-  std::vector<ns::Reply> replies;
-  const absl::Status applied =
-      ns::Namespace::Open(rows, bugs)
-          .value()
-          ->Apply(rows, state.index() + 1, ns::EncodeCommandBatch(late), &changes, &replies);
-  if (!applied.ok()) Violate("apply", applied.ToString());
-  (void)rows.Write(changes);
-  const std::vector<std::string> findings = ns::Fsck(rows).value();
-  if (!findings.empty())
-    Violate("fsck", "after late duplicates of data servers' calls: " + findings.front());
-}
-
 absl::Status AskEverything(const ns::Namespace& state, const kv::View& rows,
-                           const std::string& odd_path, Random* random) {
-  using Wanted = ns::GetFileInfo::Wanted;
-  absl::Status first_error;
-  const auto ask = [&](ns::Query query) {
-    ns::ReadRequest request{1, model::CallGenerator::Superuser(), std::move(query)};
-    if (random->Chance(1, 8)) request.caller = {.user = "alice"};
-    ns::Reply reply;
-    first_error.Update(state.FindLargeCheck(rows, &request, 1).status());
-    first_error.Update(state.Read(rows, request, &reply));
-    return std::move(reply.value);
-  };
-  for (const ns::Query& query : std::initializer_list<ns::Query>{
-           ns::ListVolumes{}, ns::ListBlockRecoveries{}, ns::ListBlockFaults{},
-           ns::ListDeadObjects{.dead_for_millis = 0}, ns::ListUsedObjects{}, ns::ListOpenFiles{},
-           ns::ListOpenFiles{.below = odd_path}, ns::FindBlock{}, ns::ListSnapshots{},
-           ns::ListSnapshots{"/"}, ns::ListCaptures{}, ns::ListEvents{}}) {
-    ask(query);
-  }
-  // A corrupt tree can have a cycle.
-  constexpr size_t kMostPaths = 60;
-  std::vector<std::string> paths = {odd_path, "/"};
-  for (size_t i = 0; i < std::min(paths.size(), kMostPaths); ++i) {
-    const std::string path = paths[i];
-    ask(ns::GetFileInfo{path, random->Chance(1, 2) ? Wanted::kFile : Wanted::kInode});
-    ask(ns::GetContentSummary{path});
-    ask(ns::GetXAttrs{path, {}});
-    first_error.Update(state.LeaseAt(rows, 1, path).status());
-    const ns::Value located = ask(ns::GetBlockLocations{path});
-    if (const auto* const file = std::get_if<ns::BlockLocations>(&located)) {
-      for (const ns::Block& block : file->blocks) ask(ns::FindBlock{file->file_id, block.id});
-    }
-    ask(ns::GetListing{path, Concat("/.reserved/.inodes/", random->Between(16'384, 16'400)), 1});
-    const ns::Value listed = ask(ns::GetListing{path, "", 1000, /*need_locations=*/true});
-    if (const auto* const listing = std::get_if<ns::Listing>(&listed)) {
-      for (const ns::FileStatus& entry : listing->entries)
-        paths.push_back(Concat(path == "/" ? "" : path, "/", entry.name));
-    }
-  }
-  return first_error;
+                           const std::string& odd_path, Random* random, const Visitor& visit) {
+  Inquirer inquirer(state, rows, random, visit);
+  inquirer.AskAboutCluster(odd_path);
+  inquirer.AskAboutTree(odd_path);
+  return inquirer.first_error();
 }
 
 }  // namespace jfs::sim

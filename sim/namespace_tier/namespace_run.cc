@@ -10,11 +10,8 @@
 
 #include "core/base/check.h"
 #include "core/base/random.h"
-#include "core/base/status_macros.h"
-#include "core/ns/api/codec.h"
 #include "core/ns/namespace.h"
 #include "core/ns/recovery/fsck.h"
-#include "core/ns/recovery/recount.h"
 #include "core/ns/recovery/snapshot_audit.h"
 #include "core/ns/rows/index_rows.h"
 #include "core/ns/rows/keys.h"
@@ -29,6 +26,7 @@
 #include "sim/namespace_tier/event_reader.h"
 #include "sim/namespace_tier/hostile_calls.h"
 #include "sim/namespace_tier/production.h"
+#include "sim/namespace_tier/state_drill.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
 
@@ -41,15 +39,6 @@ using model::TextOf;
 constexpr uint64_t kEntriesOfRun = 200;
 constexpr Duration kEntryInterval = 10 * kMillisecond;
 constexpr Duration kComparisonInterval = 25 * kEntryInterval;
-
-// Returns what a recount finds wrong, or "".
-absl::StatusOr<std::string> Recount(const kv::View& view, uint64_t rows_per_step) {
-  ns::Recount recount;
-  for (bool done = false; !done;) {
-    JFS_ASSIGN_OR_RETURN(done, recount.Step(view, rows_per_step));
-  }
-  return recount.problem();
-}
 
 class NamespaceRun {
  public:
@@ -95,14 +84,14 @@ class NamespaceRun {
     const ns::ReadRequest read = generator_.Read(model_);
     if (world_->Fault(FaultKind::kStateRot, key, {1, 4})) {
       FailReads(batch);
-      FailReads(read);
+      drill().FailReads(read);
     }
-    if (world_->Fault(FaultKind::kRot, key, {1, 3})) Corrupt(batch, read);
+    if (world_->Fault(FaultKind::kRot, key, {1, 3})) drill().Corrupt(batch, read);
     if (world_->Fault(FaultKind::kNetCorrupt, key, {1, 3}))
-      TryHostileCommands(steady_, batch, administration_, bugs_, &random_);
+      TryHostileCommands(steady_.store(), steady_.index(), batch, administration_, bugs_, &random_);
     Apply(batch);
     if (!reports_.empty() && world_->Fault(FaultKind::kNetDuplicate, key, {1, 8}))
-      TryLateDuplicates(steady_, reports_, bugs_);
+      TryLateDuplicates();
     CompareRead(read);
     AdvanceSubtreeCheck(read);
   }
@@ -152,8 +141,9 @@ class NamespaceRun {
     if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) FailReads(batch);
     administration_.push_back(batch.commands.front());
     if (world_->Possible(FaultKind::kNetCorrupt))
-      TryHostileCommands(steady_, batch, administration_, bugs_, &random_);
-    if (world_->Possible(FaultKind::kRot) && steady_.index() > 0) Corrupt(batch, Anything());
+      TryHostileCommands(steady_.store(), steady_.index(), batch, administration_, bugs_, &random_);
+    if (world_->Possible(FaultKind::kRot) && steady_.index() > 0)
+      drill().Corrupt(batch, Anything());
     Apply(batch);
   }
 
@@ -296,71 +286,23 @@ class NamespaceRun {
     }
   }
 
-  // Applies an entry to a namespace of its own, and drops the result.
-  absl::Status TryEntry(const kv::View& opened_from, const kv::View& view,
-                        const std::string& entry) const {
-    JFS_ASSIGN_OR_RETURN(const auto state, ns::Namespace::Open(opened_from, bugs_));
-    kv::WriteBatch changes;
-    std::vector<ns::Reply> replies;
-    return state->Apply(view, steady_.index() + 1, entry, &changes, &replies);
-  }
-
-  void FailReads(const ns::ReadRequest& read) {
-    FailEachRead(steady_.store(), TextOf(read), &random_, [&](const kv::View& view) {
-      ns::Reply reply;
-      return steady_.get().Read(view, read, &reply);
-    });
-  }
+  StateDrill drill() { return {world_, &steady_.store(), steady_.index(), bugs_, &random_}; }
 
   void FailReads(const ns::CommandBatch& batch) {
-    const kv::View& store = steady_.store();
-    const std::string entry = ns::EncodeCommandBatch(batch);
-    FailEachRead(store, "the entry of " + TextOf(batch.commands.front()), &random_,
-                 [&](const kv::View& view) { return TryEntry(store, view, entry); });
-    if (!random_.Chance(1, 10)) return;
-    FailEachRead(store, "a start", &random_,
-                 [&](const kv::View& view) { return ns::Namespace::Open(view, bugs_).status(); });
-    FailEachRead(store, "a recount", &random_,
-                 [](const kv::View& view) { return Recount(view, 1000).status(); });
-    if (random_.Chance(1, 4)) {
-      FailEachRead(store, "some query", &random_, [&](const kv::View& view) {
-        Random same(1);
-        return AskEverything(steady_.get(), view, "/.snapshot", &same);
-      });
-    }
-    FailEachRead(store, "fsck", &random_,
-                 [](const kv::View& view) { return ns::Fsck(view).status(); });
+    drill().FailReads(batch);
+    if (random_.Chance(1, 10)) drill().FailReadsOfTools();
   }
 
-  // The tools for a doubtful state must cope with it. A master that uses one may abort.
-  void Corrupt(const ns::CommandBatch& batch, const ns::ReadRequest& read) {
-    kv::MemoryStore::Map rows = steady_.store().contents();
-    const std::string what = CorruptOneRow(&random_, &rows);
-    if (what.empty()) return;
-    if (world_->tracing()) world_->Trace("!n1", "in a copy, " + what);
-    const kv::MemoryStore store(std::move(rows));
-    // The rows of a recovery that loads need not fit together yet.
-    const bool loading = steady_.get().recovery().state == ns::RecoveryState::kLoading;
-    if (ns::Fsck(store).value().empty() && !loading)
-      Violate("corruption", "fsck does not notice that " + what);
-    (void)Recount(store, 1000);
-    const auto state = ns::Namespace::Open(store, bugs_);
-    if (!state.ok()) return;
-    try {
-      ns::Reply reply;
-      (void)(*state)->Read(store, read, &reply);
-      (void)TryEntry(store, store, ns::EncodeCommandBatch(batch));
-      if (!random_.Chance(1, 3)) return;
-      (void)AskEverything(**state, store, "relative", &random_);
-      ns::CommandBatch clear;
-      for (const char* const path : {"/a", "/b", "/c", "/d", "/e", "/f"}) {
-        clear.commands.push_back({1, CallGenerator::Superuser(), {}, ns::Delete{path, true}});
-      }
-      clear.commands.push_back({.operation = ns::FinishDeletes{1000}});
-      (void)TryEntry(store, store, ns::EncodeCommandBatch(clear));
-    } catch (const CheckFailed&) {
-      return;
-    }
+  void TryLateDuplicates() {
+    // While a file is open, only the retry cache tells a duplicate from a newer report.
+    ns::CommandBatch late = {.commands = reports_};
+    std::erase_if(late.commands, [&](const ns::Command& one) {
+      const auto* const store = std::get_if<ns::StoreBlock>(&one.operation);
+      const ns::InodeId file =
+          store != nullptr ? store->file_id : std::get<ns::EndBlockRecovery>(one.operation).file_id;
+      return steady_.get().LeaseOf(file).has_value();
+    });
+    drill().ExpectHarmless(late, "late duplicates of data servers' calls");
   }
 
   // ---- The whole state ----
@@ -388,7 +330,7 @@ class NamespaceRun {
     }
     CheckBlockInventory(roots, static_cast<uint32_t>(random_.Between(1, 4)), [&](ns::Query query) {
       const ns::ReadRequest read = {1, CallGenerator::Superuser(), std::move(query)};
-      if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) FailReads(read);
+      if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) drill().FailReads(read);
       if (random_.Chance(1, 8) &&
           steady_.Read({1, {.user = "mallory"}, read.query}).code == ns::Code::kOk) {
         Violate("reply", "any user may ask " + TextOf(read));
@@ -443,7 +385,7 @@ class NamespaceRun {
           ns::DiffSnapshots{top, from, to, "", static_cast<uint32_t>(random_.Between(1, 20)),
                             true}};
       CompareRead(read);
-      if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 20)) FailReads(read);
+      if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 20)) drill().FailReads(read);
     };
     CompareRead({ns, CallGenerator::Superuser(), ns::GetListing{path + "/.snapshot", "a", 2}});
     for (const auto& [name, snapshot] : root.snapshots) {

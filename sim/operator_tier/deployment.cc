@@ -152,6 +152,8 @@ absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const
   if (planner == nullptr) return CallAttempt();
   CallAttempt attempt{&master, managers_.at(planner->id())};
   JFS_ASSIGN_OR_RETURN(Plan plan, call.plan(*attempt.manager));
+  if (planner->node().state()->recovery().state == ns::RecoveryState::kNone)
+    drill_.OnCall(planner->state().store().contents(), TrueTime(*world_), call.caller, plan);
   ports_.Accept(node, {std::move(plan), call.id, call.caller, declared_retry, world_->now()},
                 ReplySlot::Filling(attempt.slot));
   return attempt;

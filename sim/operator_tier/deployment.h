@@ -12,6 +12,7 @@
 #include "sim/cluster/process.h"
 #include "sim/mirror_store/mirror_service.h"
 #include "sim/network/network.h"
+#include "sim/operator_tier/call_drill.h"
 #include "sim/operator_tier/call_masters.h"
 #include "sim/operator_tier/client_ports.h"
 #include "sim/operator_tier/fault_periods.h"
@@ -101,6 +102,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   const PlantedBugs bugs_;
   Network network_;
   ClientPorts ports_;
+  CallDrill drill_{world_, number_, bugs_};
   net::MasterSelector selector_;  // as the last call of Ask has left it
   uint64_t power_cuts_ = 0;
   raft::Term serving_term_;  // the highest in which a master has served since the last power cut
