@@ -220,8 +220,10 @@ def main():
         FLOORS.write_text("".join(f"{folder} {percent:.1f}\n" for folder, percent in percents.items()))
     floors = dict(line.split() for line in FLOORS.read_text().splitlines()) if arguments.tiers == list(TIERS) else {}
     # Each change to the code makes other runs of the same seeds, so a figure varies a little.
-    fallen = [folder for folder, floor in floors.items()
-              if percents.get(folder, 100) < float(floor) - (0.3 if folder == "core" else 1.5)]
+    # In the smallest folders, one outcome is more than that.
+    totals = {folder: total for folder, (_, total) in summarize(counts).items()}
+    fallen = [folder for folder, floor in floors.items() if folder in percents
+              and percents[folder] < float(floor) - max(0.3 if folder == "core" else 1.5, 100 / totals[folder])]
     for folder in fallen:
         print(f"FAILED: {folder} had {floors[folder]} %. Find the new gaps with --missed, and add faults that reach them.")
     failed = len(fallen) + (not passed)
