@@ -278,7 +278,7 @@ TEST_F(AdminServiceTest, AnOldBlockGetsClusterAndVolume) {
 }
 
 TEST_F(AdminServiceTest, FaultsAreThoseOfThePortsNamespace) {
-  const ns::BlockFaults::One ours{11, 1, "/f", {8, 9, 10}, ns::BlockFault::kCorrupt};
+  const ns::BlockFaults::One ours{11, 1, "/f", {8, 9, 10}, ns::BlockFault::kCorrupt, 5};
   const ns::BlockFaults::One foreign{12, 2, "/g", {7, 9, 10}, ns::BlockFault::kMissing};
   ExpectSuperusersOnly("listBlockFaults", ListBlockFaultsRequestProto());
   auto client = Client("root");
@@ -291,7 +291,7 @@ TEST_F(AdminServiceTest, FaultsAreThoseOfThePortsNamespace) {
       page.ShortDebugString(),
       ::testing::EndsWith(
           "faults { path: \"/f\" fileId: 1 block: 8 generationStamp: 9 bytes: 10 fault: CORRUPT "
-          "} next: 8"));
+          "objectStamp: 5 } next: 8"));
 
   // Hadoop's clients would stop at an empty page.
   ::hadoop::hdfs::ListCorruptFileBlocksRequestProto request;
