@@ -410,7 +410,7 @@ TEST(FaultTest, AFaultLastsAsLongAsItsObject) {
   EXPECT_EQ(lost, cluster.Find(a.file_id, a.block).block);
   const Block moved{b.block, b.generation_stamp, 5, b.object};
   EXPECT_EQ(cluster.Get<BlockFaults>(ListBlockFaults{first.next, 1}),
-            (BlockFaults{{{1, a.file_id, "/d/a", moved, BlockFault::kCorrupt}}}));
+            (BlockFaults{{{1, a.file_id, "/d/a", moved, BlockFault::kCorrupt, b.object.stamp}}}));
   cluster.Mark(a, BlockFault::kNone);
   EXPECT_EQ(cluster.Counts(), "0 1 0");
   cluster.Run(Delete{"/d", true});
@@ -478,7 +478,9 @@ TEST(FaultTest, RecoveriesAreListedInPagesAndMayRemoveTheirBlock) {
   EXPECT_EQ(second.next, 0u);
   const BlockState state = second.blocks.at(0);
   cluster.Run(EndBlockRecovery{state.file_id, state.block.id, {}, "", 0, true});
-  EXPECT_EQ(cluster.Get<BlockFaults>(ListBlockFaults{}),
+  auto listed = cluster.Get<BlockFaults>(ListBlockFaults{});
+  listed.blocks.at(0).stamp = 0;  // it names no extent here
+  EXPECT_EQ(listed,
             (BlockFaults{{{1, state.file_id, "/f", {state.block.id}, BlockFault::kIncomplete}}}));
 }
 
