@@ -507,9 +507,10 @@ const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 absl::StatusOr<bool> Namespace::ExceedsRetryCacheShare(const kv::View& view, const Command& command,
                                                        uint64_t limit) const {
   RetryCache& cache = impl_->state().retry_cache;
-  if (cache.totals().bytes < limit || command.caller.superuser || !command.call.remembered() ||
-      cache.BytesOf(command.caller.user) < limit)
+  if (cache.totals().bytes < limit || command.caller.superuser || !command.call.remembered())
     return false;
+  JFS_RETURN_IF_ERROR(cache.ChargeInherited(view));
+  if (cache.BytesOf(command.caller.user) < limit) return false;
   JFS_ASSIGN_OR_RETURN(const std::optional<RetryRecord> known, cache.Lookup(view, command.call));
   if (!known.has_value()) cache.CountRefusal();
   return !known.has_value();

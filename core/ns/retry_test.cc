@@ -31,6 +31,22 @@ TEST(RetryTest, UsersWithSimilarHashesHaveSharesOfTheirOwn) {
   EXPECT_EQ(world.ns().retry_cache().refusals, 1u);
 }
 
+TEST(RetryTest, AShareOutlastsARestart) {
+  TestWorld world;
+  for (int call = 0; call < 300; ++call)
+    world.Run(Mkdirs{"/a"}, User("mallory"), {kCall.client, call});
+  const uint64_t share = world.ns().retry_cache().bytes;
+  world.Reopen();
+  world.Run(Mkdirs{"/a"}, User("bob"), {kCall.client, 300});
+  const auto is_refused = [&](uint64_t limit) {
+    const Command next{1, User("mallory"), {kCall.client, 301}, Mkdirs{"/b"}};
+    return world.ns().ExceedsRetryCacheShare(world.store(), next, limit).value();
+  };
+  // Each call reads some of the rows, and none is counted twice.
+  for (int call = 0; call < 5; ++call) EXPECT_FALSE(is_refused(share + 1));
+  EXPECT_TRUE(is_refused(share));
+}
+
 TEST(RetryTest, SecondTimeIsAnsweredAsTheFirst) {
   TestWorld world;
   world.Make("/f");

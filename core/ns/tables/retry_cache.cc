@@ -7,7 +7,6 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
-#include "core/ns/rows/keys.h"
 
 namespace jfs::ns {
 
@@ -26,6 +25,7 @@ absl::Status RetryCache::Insert(const kv::View& view, uint64_t index, uint32_t o
   const std::string value = EncodeRecord(record);
   CHECK(key > newest_key_) << "calls are remembered in log order";
   CHECK_GE(record.log_time_millis, newest_millis_);
+  if (newest_key_.empty()) inherited_end_ = key;
   newest_key_ = key;
   newest_millis_ = record.log_time_millis;
   Entry entry{{record.call, index, ordinal, RetryRowBytes(key, value), record.log_time_millis},
@@ -40,21 +40,33 @@ absl::Status RetryCache::Insert(const kv::View& view, uint64_t index, uint32_t o
 
 void RetryCache::Charge(const RetryRecord& record, uint64_t bytes) {
   constexpr uint64_t kPeriodMillis = 20'000;
-  if (periods_.empty() || record.log_time_millis > periods_.back().end_millis)
-    periods_.push_back({record.log_time_millis + kPeriodMillis});
   // Only without Kerberos can a client make up so many names, and then it needs no share.
   constexpr size_t kMaxUsers = 65'536;
-  auto& bytes_by_user = periods_.back().bytes_by_user;
+  auto& bytes_by_user = periods_[(record.log_time_millis / kPeriodMillis + 1) * kPeriodMillis];
   const uint64_t key = Hash64(record.user);
   if (bytes_by_user.size() < kMaxUsers || bytes_by_user.contains(key)) bytes_by_user[key] += bytes;
+}
+
+absl::Status RetryCache::ChargeInherited(const kv::View& view) {
+  inherited_first_ = std::max(inherited_first_, RetryKey(totals().from_index, 0));
+  if (inherited_first_ >= inherited_end_) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const auto rows,
+                       CopyRows(view, inherited_first_, inherited_end_, kInheritedRowsAtOnce));
+  for (const CopiedRow& row : rows) {
+    RetryRecord record;
+    if (!DecodeRecord(row.value, &record)) return CorruptRow(row.key);
+    Charge(record, RetryRowBytes(row.key, row.value));
+  }
+  inherited_first_ = rows.size() < kInheritedRowsAtOnce ? inherited_end_ : rows.back().key + '\0';
+  return absl::OkStatus();
 }
 
 uint64_t RetryCache::BytesOf(const std::string& user) const {
   const uint64_t key = Hash64(user);
   uint64_t bytes = 0;
-  for (const Period& period : periods_) {
-    const auto found = period.bytes_by_user.find(key);
-    if (found != period.bytes_by_user.end()) bytes += found->second;
+  for (const auto& [end_millis, bytes_by_user] : periods_) {
+    const auto found = bytes_by_user.find(key);
+    if (found != bytes_by_user.end()) bytes += found->second;
   }
   return bytes;
 }
@@ -83,9 +95,8 @@ absl::Status RetryCache::RemoveOldest(const kv::View& view, RowWriter* rows) {
 
 absl::Status RetryCache::Expire(const kv::View& view, uint64_t now_millis, uint64_t keep_millis,
                                 RowWriter* rows) {
-  while (!periods_.empty() &&
-         periods_.front().end_millis <= now_millis - std::min(now_millis, keep_millis))
-    periods_.pop_front();
+  periods_.erase(periods_.begin(),
+                 periods_.upper_bound(now_millis - std::min(now_millis, keep_millis)));
   while (totals().rows > 0) {
     JFS_ASSIGN_OR_RETURN(const uint64_t age, OldestAge(view, now_millis));
     if (age < keep_millis) break;

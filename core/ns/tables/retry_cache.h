@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -13,6 +14,7 @@
 #include "core/kv/view.h"
 #include "core/ns/api/request.h"
 #include "core/ns/rows/call_index.h"
+#include "core/ns/rows/keys.h"
 #include "core/ns/rows/records.h"
 #include "core/ns/rows/rows.h"
 
@@ -42,25 +44,22 @@ class RetryCache {
                       RowWriter* rows);
 
   const RetryTotals& totals() const { return index_.totals(); }
-  // Returns about how many of those bytes this process has inserted for a user. It differs between
-  // masters, so no command may depend on it.
+  // Reads the next few of the rows that this object has not inserted, so that BytesOf knows them.
+  // There can be millions, which a start does not wait for.
+  absl::Status ChargeInherited(const kv::View& view);
+  // Returns about how many of those bytes are known to be a user's. It differs between masters, so
+  // no command may depend on it.
   uint64_t BytesOf(const std::string& user) const;
   // For a metric: the calls that this process has refused because of BytesOf.
   uint64_t refusals() const { return refusals_; }
   void CountRefusal() { ++refusals_; }
 
  private:
-  static constexpr size_t kIndexRowsPerWindow = 16;
+  static constexpr size_t kIndexRowsPerWindow = 16, kInheritedRowsAtOnce = 128;
 
   struct Entry {
     CallIndex::Row row;
     uint64_t row_hash = 0;
-  };
-
-  // The rows of some seconds of log time. A hash stands for a user.
-  struct Period {
-    uint64_t end_millis = 0;
-    LookupMap<uint64_t, uint64_t> bytes_by_user = {};
   };
 
   void Charge(const RetryRecord& record, uint64_t bytes);
@@ -70,7 +69,10 @@ class RetryCache {
 
   CallIndex index_;
   size_t window_;
-  std::deque<Period> periods_;
+  // Bytes by the end of some seconds of log time, and by the hash of a user.
+  std::map<uint64_t, LookupMap<uint64_t, uint64_t>> periods_;
+  // The keys of the rows that ChargeInherited has yet to read lie in [first, end).
+  std::string inherited_first_, inherited_end_ = EndOf(PrefixOf(Prefix::kRetry));
   std::deque<Entry> oldest_;  // the first rows, without a gap
   std::string newest_key_;    // of the last Insert, for its preconditions
   uint64_t newest_millis_ = 0;
