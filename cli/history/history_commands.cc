@@ -284,7 +284,7 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
             << describe(*restored) << ".\n";
   if (restored->open_files > 0) {
     std::cout << Counted(restored->open_files, "open file")
-              << " came back with the stored blocks only. A snapshot may have more.\n";
+              << " came back with the bytes that the block store had.\n";
   }
   return 0;
 }

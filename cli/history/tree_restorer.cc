@@ -220,6 +220,7 @@ class Restorer {
       if (!block.ok()) return IoFailure(MessageOf(block.status()));
       if (old.open_block_bytes && index + 1 == old.block_count) {
         block->bytes = ns::StoredBytes(old, *block);
+        JFS_RETURN_IF_FAILED(ExtendFromSnapshot(&*block));
       }
       if (block->bytes > 0) blocks.push_back(*block);
     }
@@ -248,6 +249,26 @@ class Restorer {
     JFS_RETURN_IF_FAILED(SetAttributes(
         path, {old.id, old.mode, old.owner, old.group, old.acl, old.mtime, old.atime, old.policy}));
     return progress_(done_);
+  }
+
+  // Gives the open block of a deleted file the further bytes that a snapshot has stored.
+  Result<void> ExtendFromSnapshot(ns::Block* block) {
+    ::jfs::jindo::FindCapturedBlockRequestProto in;
+    in.set_block(block->id);
+    const Result<std::string> answer = masters_->CallJindo("findCapturedBlock", in);
+    // The masters run 0.4.0.
+    if (!answer.ok() && answer.failure().exception_class.ends_with(".RpcNoSuchMethodException"))
+      return {};
+    if (!answer.ok()) return answer.failure();
+    ::jfs::jindo::FindCapturedBlockResponseProto out;
+    if (!out.ParseFromString(*answer)) return IoFailure("the masters' answer cannot be read");
+    const std::optional<blocks::BlockToken> captured = blocks::DecodeBlockToken(out.location());
+    // Under another stamp, the file may have been truncated and have got other bytes since.
+    if (!captured.has_value() || out.generationstamp() != block->generation_stamp) return {};
+    const uint64_t bytes = captured->bytes != 0 ? captured->bytes : captured->object.bytes;
+    if (bytes > block->bytes)
+      *block = {block->id, block->generation_stamp, bytes, captured->object};
+    return {};
   }
 
   // Makes a directory that only superusers can enter. Whoever may write its parent can still rename

@@ -120,6 +120,9 @@ def test_all_servers_lost(check, cluster, connect, store):
     diff = client("diff", TREE, "first", "third")
     client("watch", HERE + "/")
     wait_for("the snapshots to be durable", lambda: all_durable(cluster))
+    for name in ("short-deleted", "long-deleted", "appended-deleted") if store == "mirror-dir" else ():
+        cluster.jfs("-undelete", f"/tree/{name}", "-to", f"/{name}").must()
+        check.that(f"undelete {name}", cluster.fs("-cat", f"/{name}").stdout == cluster.fs("-cat", f"/tree/.snapshot/open/{name}").stdout)
     cluster("kill-all")
     cluster("wipe")
     recovered = store != "backend=ots"

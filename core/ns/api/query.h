@@ -222,7 +222,7 @@ struct ListCaptures {
 // Finds one capture, stored or not. Superuser only.
 struct FindCapture {
   BlockId block = 0;
-  SnapshotId snapshot = 0;
+  SnapshotId snapshot = 0;  // 0: the newest whose capture is stored
 
   static constexpr auto kInfo = QueryInfo(Scope::kCluster, AnsweredBy::kLeader, Audit::kNone);
 };

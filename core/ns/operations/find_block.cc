@@ -194,6 +194,10 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const FindCapture& query) {
   if (!call.caller.superuser)
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "findCapture"});
+  if (query.snapshot == 0) {
+    JFS_ASSIGN_OR_RETURN(auto newest, ReadCaptures(state, view, query.block, /*stored=*/true, 1));
+    return Answer(Captures{std::move(newest)});
+  }
   JFS_ASSIGN_OR_RETURN(std::optional<Capture> capture,
                        ReadCapture(view, query.block, query.snapshot));
   if (!capture.has_value() || state.snapshots.Find(query.snapshot) == nullptr)

@@ -72,6 +72,18 @@ class SnapshotTest : public testing::Test {
   Block block_;
 };
 
+TEST_F(SnapshotTest, NewestStoredCaptureOutlivesItsFile) {
+  OpenAndSync();
+  Take("a");
+  const auto newest = [&] { return Get<Captures>(FindCapture{block_.id, 0}).captures; };
+  EXPECT_TRUE(newest().empty());
+  Do(Delete{"/d/f"});
+  Do(StoreCapture{block_.id, 1, Upload(100)});
+  EXPECT_EQ(newest().at(0).stored_bytes, 100u);
+  Drop("a");
+  EXPECT_TRUE(newest().empty());
+}
+
 TEST_F(SnapshotTest, DeletedFileCountsUntilItsLastSnapshotGoes) {
   OpenAndSync();
   const StoreBlock report = StoreAndClose(100);

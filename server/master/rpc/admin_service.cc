@@ -66,6 +66,17 @@ protocol::Answer AnswerNothing(const protocol::ServiceFacts& /*facts*/,
   return {.response = "", .error = {}};
 }
 
+protocol::Answer AnswerCapturedBlock(const protocol::ServiceFacts& /*facts*/,
+                                     const protocol::Plan& /*plan*/, const ns::Reply& reply) {
+  ::jfs::jindo::FindCapturedBlockResponseProto out;
+  for (const ns::Capture& capture : std::get<ns::Captures>(reply.value).captures) {
+    out.set_generationstamp(capture.block.generation_stamp);
+    out.set_location(
+        blocks::EncodeBlockToken({.object = capture.block.object, .bytes = capture.block.bytes}));
+  }
+  return {.response = out.SerializeAsString(), .error = {}};
+}
+
 protocol::Answer AnswerBlockFaults(const protocol::ServiceFacts& /*facts*/,
                                    const protocol::Plan& plan, const ns::Reply& reply) {
   const auto& page = std::get<ns::BlockFaults>(reply.value);
@@ -142,6 +153,7 @@ AdminService::Handler AdminService::FindHandler(std::string_view method) {
       {"drainDataServer", &AdminService::DrainDataServer},
       {"moveVolume", &AdminService::MoveVolume},
       {"listBlockFaults", &AdminService::ListBlockFaults},
+      {"findCapturedBlock", &AdminService::FindCapturedBlock},
       {"grantOldBlock", &AdminService::GrantOldBlock},
   };
   for (const auto& [name, handler] : kHandlers) {
@@ -413,6 +425,16 @@ void AdminService::ListBlockFaults(RpcCall& call) {
   plan.category = protocol::Category::kRead;
   plan.action = protocol::Read{ns::ListBlockFaults{.after = in.after()}};
   plan.answer = AnswerBlockFaults;
+  namenode_->Execute(call, std::move(plan));
+}
+
+void AdminService::FindCapturedBlock(RpcCall& call) {
+  ::jfs::jindo::FindCapturedBlockRequestProto in;
+  if (!call.Parse(&in)) return;
+  protocol::Plan plan;
+  plan.category = protocol::Category::kRead;
+  plan.action = protocol::Read{ns::FindCapture{.block = in.block()}};
+  plan.answer = AnswerCapturedBlock;
   namenode_->Execute(call, std::move(plan));
 }
 

@@ -58,6 +58,7 @@ class AdminService {
   void DrainDataServer(RpcCall& call);
   void MoveVolume(RpcCall& call);
   void ListBlockFaults(RpcCall& call);
+  void FindCapturedBlock(RpcCall& call);
   void GrantOldBlock(RpcCall& call);
 
   // Submits a command. `answer` makes the response to its result.
