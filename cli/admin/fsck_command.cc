@@ -22,11 +22,14 @@ constexpr size_t kMaxJsonFindings = 100'000;
 void CollectJson(client::FsckOptions* options, JsonValue* report) {
   options->print = [](std::string_view) { return true; };
   options->on_total = [report](const char* name, uint64_t value) { (*report)[name] = value; };
-  options->on_finding = [report](const auto& path, std::string_view kind, const auto& detail) {
+  options->on_finding = [report](const client::FsckFinding& finding) {
     if ((*report)["findings"].size() == kMaxJsonFindings) {
       (*report)["truncated"] = true;
     } else {
-      (*report)["findings"].push_back({{"path", path}, {"kind", kind}, {"detail", detail}});
+      (*report)["findings"].push_back({{"path", finding.path},
+                                       {"kind", finding.kind},
+                                       {"detail", finding.detail},
+                                       {"objects", finding.objects}});
     }
   };
 }

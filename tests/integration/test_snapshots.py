@@ -143,6 +143,7 @@ def test_lost_object_and_restore(check, nameraft, cluster, work):
     for fault in "unknown", "known":
         found = json.loads(nameraft("fsck / -includeSnapshots --json").out)["paths"][0]["findings"]
         check.that(f"fsck, fault {fault}", [(one["path"], one["kind"]) for one in found] == [("/top/d/.snapshot/b/f", "missing")], found)
+        check.that("it names the object", extent.name in found[0]["objects"], found)
         wait_for("a healthy live tree with a hint", lambda: "see -includeSnapshots" in nameraft("fsck /").must(), 60)
     check.that("only b is not durable", [(one["damaged"], one["durable"]) for one in snapshots(nameraft)] == [(False, True), (True, False)])
     (work / "extent").rename(extent)

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
+
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
 #include "net/hdfs/client/data_servers.h"
@@ -32,22 +34,36 @@ std::optional<ns::Object> FindObjectOf(const LocatedBlock& block) {
   return token.has_value() ? std::optional(token->object) : std::nullopt;
 }
 
-// Names the object that an operator has to put back. Only data servers know the volume's folder.
-// A check ends at the first bad one, which has the stamp `marked`. Release 0.4.0 sends 0.
-std::string DescribeObject(const LocatedBlock& block, uint64_t marked) {
+std::string NameOfObject(const LocatedBlock& block, uint64_t stamp) {
+  return Concat(absl::Hex(block.b().blockid()), "_", absl::Hex(stamp));
+}
+
+// Names the objects that an operator may have to put back, first the one with the stamp `marked`.
+// Only data servers know the volume's folder.
+std::vector<std::string> ListObjects(const LocatedBlock& block, uint64_t marked) {
   const std::optional<ns::Object> object = FindObjectOf(block);
-  if (!object.has_value() || !object->exists()) return "marked by a data server";
-  const auto name = [&](uint64_t stamp) {
-    return Concat(" ", absl::Hex(block.b().blockid()), "_", absl::Hex(stamp));
-  };
-  if (object->base.empty()) return "a data server has marked its object" + name(object->stamp);
-  std::string text = object->HasExtent(marked) ? Concat("a data server has marked its object",
-                                                        name(marked), "; these may be bad too:")
-                                               : "a data server has marked one of its objects";
+  std::vector<std::string> names;
+  if (!object.has_value() || !object->exists()) return names;
   for (const ns::Extent& extent : object->extents()) {
-    if (extent.stamp != marked) text += name(extent.stamp);
+    names.insert(extent.stamp == marked ? names.begin() : names.end(),
+                 NameOfObject(block, extent.stamp));
   }
-  return text;
+  return names;
+}
+
+// `why` is empty unless this run has found the fault. A data server's check ends at the first bad
+// object, which has the stamp `marked`. Release 0.4.0 sends 0.
+std::string DescribeFault(const LocatedBlock& block, const std::string& why, uint64_t marked) {
+  const std::vector<std::string> names = ListObjects(block, marked);
+  if (names.empty()) return why.empty() ? "marked by a data server" : why;
+  const std::string all = absl::StrJoin(names, " ");
+  if (!why.empty())
+    return Concat(why, names.size() == 1 ? "; its object is " : "; its objects are ", all);
+  if (names.size() == 1) return "a data server has marked its object " + all;
+  if (names[0] != NameOfObject(block, marked))
+    return "a data server has marked one of its objects " + all;
+  return Concat("a data server has marked its object ", names[0],
+                "; these may be bad too:", all.substr(names[0].size()));
 }
 
 bool IsBad(Health health) { return health == Health::kMissing || health == Health::kCorrupt; }
@@ -67,7 +83,7 @@ class FsckRun {
   FsckResult Run(const std::string& path) {
     const Result<std::optional<FileStatus>> top = fs_->GetLocatedFileInfo(path);
     if (top.ok() && !top->has_value()) {
-      NoteFinding(path, "unchecked", "does not exist");
+      NoteFinding({path, "unchecked", "does not exist"});
       Print("Path '", path, "' does not exist");
       return FsckResult::kFailed;
     }
@@ -91,6 +107,10 @@ class FsckRun {
     const LocatedBlock* block;
     BlockHealth* health;
   };
+  struct KnownFault {
+    Health health;
+    uint64_t stamp;  // of the marked object
+  };
   struct Corruption {
     uint64_t blocks = 0, bytes = 0;
   };
@@ -101,8 +121,8 @@ class FsckRun {
     if (!options_.print(WithoutUnprintable(Concat(parts...)))) cancelled_ = true;
   }
 
-  void NoteFinding(const std::string& path, std::string_view kind, const std::string& detail = "") {
-    if (options_.on_finding) options_.on_finding(path, kind, detail);
+  void NoteFinding(const FsckFinding& finding) {
+    if (options_.on_finding) options_.on_finding(finding);
   }
 
   void ShowProgress() {
@@ -139,23 +159,28 @@ class FsckRun {
     if (fault.fault() == BlockFault::INCOMPLETE) {
       incomplete_.insert(fault.fileid());
     } else {
-      known_[{fault.block(), IsInSnapshot(fault.path())}] =
-          fault.fault() == BlockFault::MISSING ? Health::kMissing : Health::kCorrupt;
-      marked_stamps_[fault.block()] = fault.objectstamp();
+      known_[{fault.block(), IsInSnapshot(fault.path())}] = {
+          fault.fault() == BlockFault::MISSING ? Health::kMissing : Health::kCorrupt,
+          fault.objectstamp()};
     }
   }
 
-  std::optional<Health> FindKnownFault(const std::string& path, const LocatedBlock& block) {
+  const KnownFault* FindMark(const std::string& path, const LocatedBlock& block) const {
     auto known = known_.find({block.b().blockid(), false});
     if (known == known_.end() && IsInSnapshot(path))
       known = known_.find({block.b().blockid(), true});
-    if (known == known_.end()) return std::nullopt;
-    if (!IsInSnapshot(path)) return known->second;
+    return known == known_.end() ? nullptr : &known->second;
+  }
+
+  std::optional<Health> FindKnownFault(const std::string& path, const LocatedBlock& block) {
+    const KnownFault* const known = FindMark(path, block);
+    if (known == nullptr) return std::nullopt;
+    if (!IsInSnapshot(path)) return known->health;
     // Each snapshot may have other objects of the block. Only this call tells if they are affected.
     const Result<LocatedBlocks> own = fs_->GetBlockLocations(path, block.offset(), 1);
-    if (!own.ok() || own->blocks().empty()) return known->second;
+    if (!own.ok() || own->blocks().empty()) return known->health;
     const std::optional<ns::Object> object = FindObjectOf(own->blocks(0));
-    return object.has_value() && !object->lost ? std::nullopt : std::optional(known->second);
+    return object.has_value() && !object->lost ? std::nullopt : std::optional(known->health);
   }
 
   void Walk(const std::string& path, const FileStatus& top) {
@@ -182,7 +207,7 @@ class FsckRun {
       if (one.unstoredfiles() > 0 && !options_.list_corrupt) {
         const std::string what = Concat("the block store lacks the end of ", one.unstoredfiles(),
                                         " file(s) that were open");
-        NoteFinding(path, "unstored", what);
+        NoteFinding({path, "unstored", what});
         Print(path, ": WARNING ", what);
       }
       Walk(path, one.dirstatus());
@@ -291,7 +316,7 @@ class FsckRun {
     bytes_ += entry->status.length();
     blocks_ += file.blocks_size();
     open_files_ += file.underconstruction() ? 1 : 0;
-    if (options_.open_files && file.underconstruction()) NoteFinding(entry->path, "open");
+    if (options_.open_files && file.underconstruction()) NoteFinding({entry->path, "open"});
     corrupt_files_ += any(IsBad) ? 1 : 0;
     if (lists_files_ ||
         (options_.open_files && file.underconstruction() && !options_.list_corrupt)) {
@@ -308,7 +333,7 @@ class FsckRun {
       PrintBlock(0, file, file.lastblock());
     if (incomplete_.contains(entry->status.fileid()) && !options_.list_corrupt) {
       ++incomplete_files_;
-      NoteFinding(entry->path, "forced_recovery");
+      NoteFinding({entry->path, "forced_recovery"});
       Print(entry->path, ": WARNING closed by a forced recovery; flushed bytes may be absent");
     }
   }
@@ -330,14 +355,15 @@ class FsckRun {
       return ReportUnchecked(path, Concat(name, ": ", health.why));
     const bool missing = health.state == Health::kMissing;
     Corruption& corruption = missing ? missing_ : corrupt_;
-    NoteFinding(path, missing ? "missing" : "corrupt", name);
+    const KnownFault* const known = health.why.empty() ? FindMark(path, block) : nullptr;
+    const uint64_t marked = known != nullptr ? known->stamp : 0;
+    NoteFinding({path, missing ? "missing" : "corrupt", name, ListObjects(block, marked)});
     ++corruption.blocks;
     corruption.bytes += block.b().numbytes();
     if (!options_.list_corrupt) {
       Print(path, missing ? ": MISSING" : ": CORRUPT", " block ", name, " of ",
             block.b().numbytes(), " B at offset ", block.offset(), ": ",
-            health.why.empty() ? DescribeObject(block, marked_stamps_[block.b().blockid()])
-                               : health.why);
+            DescribeFault(block, health.why, marked));
     } else if (!options_.print(Concat(name, "\t", WithoutUnprintable(path)))) {
       cancelled_ = true;
     }
@@ -345,7 +371,7 @@ class FsckRun {
 
   void ReportUnchecked(const std::string& path, const std::string& why) {
     ++unchecked_;
-    NoteFinding(path, "unchecked", why);
+    NoteFinding({path, "unchecked", why});
     Print(path, ": could not be checked: ", why);
   }
 
@@ -405,9 +431,8 @@ class FsckRun {
   std::atomic<bool> cancelled_ = false;
 
   // By block, and by whether only snapshots have the bad object.
-  std::map<std::pair<uint64_t, bool>, Health> known_;
-  std::map<uint64_t, uint64_t> marked_stamps_;  // by block
-  std::set<uint64_t> incomplete_;               // ids of files
+  std::map<std::pair<uint64_t, bool>, KnownFault> known_;
+  std::set<uint64_t> incomplete_;  // ids of files
   std::vector<Entry> batch_;
   size_t batch_size_ = 0;  // its entries and their blocks
 

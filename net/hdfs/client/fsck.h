@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "net/hdfs/client/block_check.h"
 #include "net/hdfs/client/file_system.h"
@@ -13,6 +14,13 @@
 // Finds the files whose contents are missing or corrupt, for `nameraft fsck` and `hdfs fsck`. The
 // report has HDFS's format as far as that applies (docs/reference/jindo-fs.md).
 namespace jfs::client {
+
+struct FsckFinding {
+  std::string path;
+  std::string kind;  // missing, corrupt, unchecked, open, unstored or forced_recovery
+  std::string detail = {};
+  std::vector<std::string> objects = {};  // of a bad block; a marked one comes first
+};
 
 struct FsckOptions {
   // The faults that the masters know are always reported, but only superusers can list them. For
@@ -36,10 +44,8 @@ struct FsckOptions {
   // Gets a summary of what is done, at least once a second while the masters answer. Returns false
   // to cancel.
   std::function<bool(const std::function<std::string()>& describe)> progress;
-  // Optional, for programs: the same report as data. `kind` is missing, corrupt, unchecked, open,
-  // unstored or forced_recovery. The totals come last.
-  std::function<void(const std::string& path, std::string_view kind, const std::string& detail)>
-      on_finding;
+  // Optional, for programs: the same report as data. The totals come last.
+  std::function<void(const FsckFinding& finding)> on_finding;
   std::function<void(const char* name, uint64_t value)> on_total;
   // For tests: replaces the BlockChecker. Several threads call it.
   std::function<BlockHealth(const LocatedBlock&)> check_block;

@@ -157,7 +157,8 @@ TEST_F(FsckReportTest, JoinsWhatIsKnownAndWhatIsFound) {
   store_ = {{1, kMissing}, {2, kCorrupt}};
   EXPECT_EQ(Check(), FsckResult::kCorrupt);
   EXPECT_THAT(report_, AllOf(HasSubstr("/a: MISSING block blk_1"), HasSubstr("its object 1_1\n"),
-                             HasSubstr("/b: CORRUPT block"), EndsWith("is CORRUPT\n")));
+                             HasSubstr("/b: CORRUPT block"), HasSubstr("its object is 2_2\n"),
+                             EndsWith("is CORRUPT\n")));
   EXPECT_EQ(tree_.bad_block_reports, 1);
   options_.list_corrupt = true;
   EXPECT_EQ(Check(), FsckResult::kCorrupt);
