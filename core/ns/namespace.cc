@@ -537,6 +537,8 @@ Namespace::SnapshotStatus Namespace::snapshots() const {
   return status;
 }
 
+uint64_t Namespace::snapshot_weight() const { return impl_->state().snapshots.thousands(); }
+
 bool Namespace::HasSnapshot(SnapshotId id) const {
   return impl_->state().snapshots.Find(id) != nullptr;
 }

@@ -166,6 +166,9 @@ class Namespace {
     uint64_t schedules = 0;
   };
   SnapshotStatus snapshots() const;
+  // Returns how many usual commands any command can cost in addition, because its path may have as
+  // many ranges as a directory has snapshots. It is 0 unless one has thousands.
+  uint64_t snapshot_weight() const;
   bool HasSnapshot(SnapshotId id) const;
   struct DueSchedule {
     InodeId root = 0;
@@ -174,8 +177,8 @@ class Namespace {
   };
   // Returns the directories whose scheduled snapshot is due, the most overdue first.
   std::vector<DueSchedule> DueSchedules(WallMillis now) const;
-  // The greatest values among all schedules, in seconds: the age of the last snapshot, and by how
-  // much that exceeds the interval.
+  // The greatest values among all schedules, in seconds: the age of the last snapshot, and the time
+  // since the one after it was due.
   struct ScheduleLag {
     uint64_t age = 0, overdue = 0;
   };

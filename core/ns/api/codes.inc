@@ -352,5 +352,7 @@ JFS_NS_CODE(kMigrationRefused, 214, kIoException, "{0}")
 JFS_NS_CODE(kMigrationWaits, 215, "org.apache.hadoop.ipc.RetriableException", "{0}")
 // Limits that HDFS does not have.
 JFS_NS_CODE(kMovedTooOften, 216, kSnapshotException,
-            "Cannot move {0}: it has left and re-entered the existing snapshots {1} times. Delete older snapshots, or copy it")
+            "Cannot move {0}: it, or a directory above it, has left and re-entered the existing snapshots {1} times. Delete older snapshots, or copy it")
+JFS_NS_CODE(kSnapshotsOverQuota, 217, kSnapshotException,
+            "Failed to add snapshot: the snapshots of {0} keep {1} MiB of metadata, and the name quota of {2} allows {3} MiB. Delete snapshots, or raise the quota")
 // clang-format on

@@ -34,7 +34,9 @@ uint64_t LevelsBelow(const Directory& directory) {
 
 // A move that changes which snapshots would contain an inode stores those that do in its row.
 bool StoresTooManyRanges(const State& state, const Resolved& source, const Directory* to) {
-  if (!state.HasVersion(kVersion050)) return false;
+  // Each range has a snapshot of its own.
+  if (state.snapshots.size() <= SnapshotTable::kMaxRanges || !state.HasVersion(kVersion050))
+    return false;
   const SnapshotTrace& trace =
       source.is_file() ? source.file->record.file.trace : source.directory()->features().trace;
   const auto set_in = [&](const Directory* parent) {

@@ -63,6 +63,24 @@ uint64_t SnapshotLimit(const State& state) {
                             SnapshotTable::kMaxSnapshots - state.snapshots.size());
 }
 
+// A row is saved at most once for each snapshot, so only further snapshots make them grow beyond
+// the size of the live tree.
+std::optional<Reply> CheckKeptRows(const State& state, const Directory* root) {
+  // Whoever may write below `root` must not be able to stop a usual schedule.
+  constexpr size_t kFreeSnapshots = 100;
+  const auto known = state.snapshots.roots().find(root->id);
+  if (known == state.snapshots.roots().end() || known->second.ids.size() < kFreeSnapshots)
+    return std::nullopt;
+  const auto mebibytes = static_cast<int64_t>(known->second.record.kept_row_bytes >> 20);
+  for (const Directory* at = root; at != nullptr; at = at->parent) {
+    const int64_t quota = at->features().name_quota;
+    if (quota < 0 || mebibytes <= quota) continue;
+    return Refuse(Code::kSnapshotsOverQuota, {state.tree.PathOf(root), absl::StrCat(mebibytes),
+                                              state.tree.PathOf(at), absl::StrCat(quota)});
+  }
+  return std::nullopt;
+}
+
 // Returns the open files below `root` that have synced bytes. Their owners take turns, so the
 // end of the list has only the files of those who have the most.
 std::vector<InodeId> ListSyncedFiles(Transaction* tx, const Directory* root) {
@@ -115,6 +133,7 @@ absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* roo
   JFS_RETURN_IF_REFUSED(CheckSnapshotCount(root->features().snapshots.snapshots, "per directory",
                                            SnapshotLimit(tx->state())));
   if (table.FindByName(root->id, name) != 0) return Refuse(Code::kSnapshotExists, {name});
+  JFS_RETURN_IF_REFUSED(CheckKeptRows(tx->state(), root));
   JFS_ASSIGN_OR_RETURN(const CapturePlan plan, PlanCaptures(tx, root));
   // A refusal lets any writer below `root` stop its snapshots.
   if (plan.left_out > 0 && !tx->state().HasVersion(kVersion050)) {
@@ -282,6 +301,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext&, const RunSche
   SnapshotRootRecord record = known->second.record;
   const WallMillis now = tx->clock();
   if (!record.IsDue(now)) return Reply{};
+  const bool is_first = record.due == record.taken;
   record.due = NextScheduledAfter(now, record.schedule.every_seconds);
 
   JFS_ASSIGN_OR_RETURN(Directory* const root, tx->tree().Find(tx->view(), op.root));
@@ -291,7 +311,13 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext&, const RunSche
   } else if (live) {
     JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
                          AddSnapshot(tx, root, NameScheduled(tx, op.root), /*scheduled=*/true));
-    if (!refused.has_value()) record.taken = now;
+    if (!refused.has_value()) {
+      record.taken = now;
+    } else if (is_first && tx->state().HasVersion(kVersion050)) {
+      // It is overdue at once, and not only after the present interval.
+      record.taken.value =
+          record.due.value - std::min(record.due.value, record.interval_millis() + 1);
+    }
     ExpireSnapshots(tx, root, record.schedule.keep);
   }
   tx->snapshots().PutRoot(op.root, record, &tx->rows());

@@ -330,9 +330,29 @@ TEST_F(SnapshotTest, OneDirectoryLeavesSnapshotsForTheOthers) {
   int taken = 0;
   while (world_.Run(CreateSnapshot{"/d", absl::StrCat(taken)}).code == Code::kOk) ++taken;
   EXPECT_EQ(taken, 32'768);
+  EXPECT_EQ(world_.ns().snapshot_weight(), 32u);
   EXPECT_EQ(world_.Run(ScheduleSnapshots{"/d", {1, 32'768}}).code, Code::kUnfitSchedule);
   Do(AllowSnapshots{"/out"});
   Do(CreateSnapshot{"/out", "a"});
+}
+
+TEST_F(SnapshotTest, NameQuotaLimitsTheMetadataOfSnapshots) {
+  Do(SetQuota{"/d", 1});
+  const auto change_and_take = [&](int number) {
+    const XAttr large{{XAttrNamespace::kUser, "a"}, std::string(16'000, 'a' + number % 2)};
+    Do(SetXAttr{"/d", large, SetXAttr::kCreate | SetXAttr::kReplace});
+    return world_.Run(CreateSnapshot{"/d", absl::StrCat(number)}).code;
+  };
+  int taken = 0;
+  while (taken < 1000 && change_and_take(taken) == Code::kOk) ++taken;
+  EXPECT_NEAR(taken, (2 << 20) / 16'000, 3);
+  world_.Reopen();
+  Do(ScheduleSnapshots{"/d", {.every_seconds = 86'400, .keep = 9}});
+  EXPECT_EQ(change_and_take(taken), Code::kSnapshotsOverQuota);
+  Do(RunSchedule{IdOf(world_, "/d")});
+  EXPECT_GE(world_.ns().schedule_lag(WallMillis(world_.wall + 900'000)).overdue, 900u);
+  for (int number = 0; number < 10; ++number) Drop(absl::StrCat(number));
+  EXPECT_EQ(change_and_take(taken), Code::kOk);
 }
 
 TEST_F(SnapshotTest, RenamesBetweenSnapshotsAreLimitedUntilSomeAreDeleted) {

@@ -32,6 +32,8 @@ struct SnapshotRootRecord {
   SnapshotSchedule schedule;
   WallMillis due = {};    // of the next scheduled snapshot
   WallMillis taken = {};  // of the last one, or when the schedule was set
+  // About the size of the kept rows of its snapshots. Those from before kVersion050 do not count.
+  uint64_t kept_row_bytes = 0;
 
   uint64_t interval_millis() const { return uint64_t{schedule.every_seconds} * 1000; }
   // A snapshot is also due if the clock has been set back by more than an interval.
@@ -39,7 +41,12 @@ struct SnapshotRootRecord {
     return interval_millis() != 0 && (now >= due || now + 2 * interval_millis() < due);
   }
 
-  static void Fields(auto& a, auto& self) { a(self.schedule, self.due, self.taken); }
+  static void Fields(auto& a, auto& self) {
+    a(self.schedule, self.due, self.taken);
+    if (!a.Tail(self.kept_row_bytes != 0)) return;
+    a(self.kept_row_bytes);
+    a.Require(self.kept_row_bytes != 0);
+  }
 };
 
 struct SnapshotRecord {

@@ -20,13 +20,19 @@ absl::StatusOr<KeptRow> ReadKeptRow(const kv::View& view, std::string_view key) 
 
 void KeptRows::Write(std::string_view key, const KeptRow& before, const KeptRow& after) {
   SnapshotHeader& header = table_.header();
+  // The index row has the key again.
+  const auto bytes_of = [key](const KeptRow& row) {
+    return static_cast<int64_t>(kKeptIndexHeadBytes + 2 * key.size() + row.value.size());
+  };
   for (const SnapshotRange& range : before.snapshot_set) {
+    row_bytes_[range.root] -= bytes_of(before);
     if (before.usage != SnapshotUsage()) charges_[range.root].Add(before.usage, -1);
     if (std::ranges::binary_search(after.snapshot_set, range)) continue;
     const std::string index_key = KeptIndexKey(range, key);
     rows_.Remove(index_key, RowHash(index_key, kKeptIndexValue));
   }
   for (const SnapshotRange& range : after.snapshot_set) {
+    row_bytes_[range.root] += bytes_of(after);
     if (after.usage != SnapshotUsage()) charges_[range.root].Add(after.usage);
     if (!std::ranges::binary_search(before.snapshot_set, range))
       rows_.Insert(KeptIndexKey(range, key), kKeptIndexValue);

@@ -50,6 +50,8 @@ class KeptRows {
 
   // Returns how the usage of each root has changed since the last call.
   std::map<InodeId, SnapshotUsage> TakeCharges() { return std::exchange(charges_, {}); }
+  // The same for the size of its kept rows.
+  std::map<InodeId, int64_t> TakeRowBytes() { return std::exchange(row_bytes_, {}); }
 
  private:
   // Returns index keys whose ranges have lost their last snapshot with this one. Moves its cursor,
@@ -63,6 +65,7 @@ class KeptRows {
   const kv::View& view_;
   RowWriter& rows_;
   std::map<InodeId, SnapshotUsage> charges_;
+  std::map<InodeId, int64_t> row_bytes_;
 };
 
 }  // namespace jfs::ns

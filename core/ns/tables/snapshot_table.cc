@@ -194,7 +194,23 @@ void SnapshotTable::RememberRoot(InodeId root, const SnapshotRootRecord& record)
   if (record.schedule.every_seconds != 0) schedules_.emplace(record.due, root);
 }
 
-void SnapshotTable::PutRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows) {
+void SnapshotTable::PutRoot(InodeId root, SnapshotRootRecord record, RowWriter* rows) {
+  const auto old = roots_.find(root);
+  record.kept_row_bytes = old == roots_.end() ? 0 : old->second.record.kept_row_bytes;
+  WriteRoot(root, record, rows);
+}
+
+void SnapshotTable::AddKeptRowBytes(InodeId root, int64_t bytes, RowWriter* rows) {
+  const auto old = roots_.find(root);
+  if (old == roots_.end()) return;
+  SnapshotRootRecord record = old->second.record;
+  const auto change = static_cast<uint64_t>(bytes);
+  // The rows that go may never have counted.
+  record.kept_row_bytes += bytes < 0 ? -std::min(-change, record.kept_row_bytes) : change;
+  if (record.kept_row_bytes != old->second.record.kept_row_bytes) WriteRoot(root, record, rows);
+}
+
+void SnapshotTable::WriteRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows) {
   const std::string key = SnapshotKey(root, 0);
   const auto old = roots_.find(root);
   if (old == roots_.end()) ++header_.table_rows;
@@ -218,6 +234,7 @@ void SnapshotTable::Remember(SnapshotId id, const Snapshot& snapshot) {
   if (snapshot.record.deleted || !is_new) return;
   Root& root = roots_[snapshot.root];
   root.ids.insert(std::ranges::lower_bound(root.ids, id), id);
+  if (root.ids.size() % 1000 == 0) ++thousands_;
   root.names[snapshot.record.status.name] = id;
 }
 
@@ -227,6 +244,7 @@ uint64_t SnapshotTable::Forget(SnapshotId id) {
   const Snapshot& snapshot = old.mapped();
   if (!snapshot.record.deleted) {
     Root& root = roots_[snapshot.root];
+    if (root.ids.size() % 1000 == 0) --thousands_;
     std::erase(root.ids, id);
     root.names.erase(snapshot.record.status.name);
   }

@@ -47,6 +47,8 @@ class SnapshotTable {
   const std::map<SnapshotId, Snapshot>& deleted() const { return deleted_; }
   // The roots with a schedule, by when it is due.
   const std::set<std::pair<WallMillis, InodeId>>& schedules() const { return schedules_; }
+  // The whole thousands of snapshots of each root, added up.
+  size_t thousands() const { return thousands_; }
   const Snapshot* Find(SnapshotId id) const;                         // or null
   SnapshotId FindByName(InodeId root, std::string_view name) const;  // or 0
   // Ascending, and valid until the next change.
@@ -72,7 +74,10 @@ class SnapshotTable {
   // The same for ranges in any order, which may overlap.
   SnapshotSet SpanAll(std::vector<SnapshotRange> ranges) const;
 
-  void PutRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows);
+  // Adds a root, or changes its schedule and times. Only AddKeptRowBytes changes the other field.
+  void PutRoot(InodeId root, SnapshotRootRecord record, RowWriter* rows);
+  // `bytes` can be negative. Does nothing if the directory is no longer snapshottable.
+  void AddKeptRowBytes(InodeId root, int64_t bytes, RowWriter* rows);
   void RemoveRoot(InodeId root, RowWriter* rows);  // REQUIRES: it has no snapshots
   // Adds a snapshot with the id header().next, or changes one. REQUIRES: a root, unless deleted.
   void Put(SnapshotId id, const Snapshot& snapshot, RowWriter* rows);
@@ -84,6 +89,7 @@ class SnapshotTable {
   void Finish(RowWriter* rows);
 
  private:
+  void WriteRoot(InodeId root, const SnapshotRootRecord& record, RowWriter* rows);
   void RememberRoot(InodeId root, const SnapshotRootRecord& record);
   void Remember(SnapshotId id, const Snapshot& snapshot);
   // Returns the hash of the snapshot's row, or 0 if it has none.
@@ -94,6 +100,7 @@ class SnapshotTable {
   std::map<InodeId, Root> roots_;
   std::map<SnapshotId, Snapshot> snapshots_, deleted_;
   std::set<std::pair<WallMillis, InodeId>> schedules_;
+  size_t thousands_ = 0;
 };
 
 }  // namespace jfs::ns

@@ -488,6 +488,9 @@ void Transaction::WriteDirectories() {
     Fail(kept_.Save(snapshot_set, TotalsKey(directory.id),
                     below == RecursiveTotals() ? "" : EncodeTotals(below)));
   });
+  for (const auto& [root, bytes] : kept_.TakeRowBytes()) {
+    if (state_.HasVersion(kVersion050)) snapshots().AddKeptRowBytes(root, bytes, &rows_);
+  }
 }
 
 uint64_t Transaction::WriteTreeRow(const SnapshotSet& snapshot_set, std::string_view key,

@@ -241,7 +241,8 @@ class Transaction {
   void TouchEntries(Directory* directory);
   // Changes the features of a directory, and touches it.
   void ChangeFeatures(Directory* directory, absl::FunctionRef<void(DirectoryFeatures&)> change);
-  // Writes the directories that were touched, and their totals. Finish includes it.
+  // Writes the directories that were touched, their totals, and the size of their kept rows. Finish
+  // includes it.
   void WriteDirectories();
 
   // As in SnapshotTable, but cheap for the directory of the last call and for its entries. So a

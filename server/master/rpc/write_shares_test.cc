@@ -40,6 +40,12 @@ TEST_F(WriteSharesTest, AUserBeyondHisShareWaitsAlone) {
   EXPECT_THAT(TakePassed(), ElementsAre(5000, kWriteShare + 1));
 }
 
+TEST_F(WriteSharesTest, AnExpensiveStateMakesAllCommandsHeavier) {
+  shares_.set_extra_weight(31);
+  for (uint64_t call = 1; call <= kWriteShare; ++call) Add(call, "alice", ns::Delete{"/f"});
+  EXPECT_EQ(TakePassed().size(), kWriteShare / 32);
+}
+
 TEST_F(WriteSharesTest, ExpensiveCommandsGoFewAtATimeAndInOrder) {
   Add(1, "alice", ns::Concat{});
   for (uint64_t call = 2; call < 100; ++call)
