@@ -118,7 +118,7 @@ std::optional<TrashEmptier::Call> TrashEmptier::OnReply(absl::Time now,
     due_ = now + std::min(kPauseAfterFailure, options_.round_interval);
     return std::nullopt;
   }
-  if (begins) agreed_ = clock_behind_ ? now : cluster_time_;
+  if (begins) agreed_ = std::min(now, cluster_time_);
   return CallNext(now);
 }
 
