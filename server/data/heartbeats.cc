@@ -147,7 +147,7 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   in.set_featurelevel(ns::kNewestVersion);
   {
     const std::lock_guard lock(mutex_);
-    for (const std::string& id : predecessors_) in.add_predecessors(id);
+    for (const std::string& id : predecessors_.ids()) in.add_predecessors(id);
   }
   const net::MasterSet known = options_.masters->confirmed();
   in.mutable_masters()->set_raftgroup(known.cluster);
@@ -161,27 +161,15 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   JFS_RETURN_IF_ERROR(result.status);
   if (result.error) return absl::FailedPreconditionError(result.error->message);
   if (!answered) return absl::InternalError("the master's answer cannot be read");
-  UpdatePredecessors(out);
-  if (out.has_node()) {
+  {
     const std::lock_guard lock(mutex_);
-    nodes_[address] = {out.process(), out.node()};
+    predecessors_.Update(out.replaced(), out.returned());
+    if (out.has_node()) nodes_[address] = {out.process(), out.node()};
     leaders_.erase(address);
     if (out.leads()) leaders_.insert(address);
   }
   on_answer_(master, out);
   return absl::OkStatus();
-}
-
-void Heartbeats::UpdatePredecessors(const ::jfs::jindo::ReportDataServerResponseProto& answer) {
-  const std::lock_guard lock(mutex_);
-  for (const std::string& id : answer.returned()) std::erase(predecessors_, id);
-  for (const std::string& id : answer.replaced()) {
-    if (std::ranges::count(predecessors_, id) > 0) continue;
-    if (predecessors_.size() == blocks::DataServerInfo::kMaxPredecessors) {
-      predecessors_.erase(predecessors_.begin());
-    }
-    predecessors_.push_back(id);
-  }
 }
 
 }  // namespace jfs::data_server

@@ -14,6 +14,7 @@
 #include "core/blocks/cache_reports.h"
 #include "core/blocks/heartbeat.h"
 #include "core/blocks/task_group.h"
+#include "core/data_node/predecessors.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/jindo/proto/jindo.pb.h"
 
@@ -56,7 +57,6 @@ class Heartbeats {
   bool Pause(size_t master, const blocks::DataServerInfo& sent, bool starting);
   absl::Status Send(size_t master, const net::HostPort& address,
                     const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
-  void UpdatePredecessors(const ::jfs::jindo::ReportDataServerResponseProto& answer);
 
   const rpc::IpcClient::Options options_;
   blocks::CacheReports* const reports_;
@@ -66,7 +66,7 @@ class Heartbeats {
   std::mutex mutex_;                                              // guards all below
   std::map<net::HostPort, absl::Status> statuses_;                // of those that have a thread
   std::map<net::HostPort, std::pair<uint64_t, uint64_t>> nodes_;  // process and number, if known
-  std::vector<std::string> predecessors_;   // see DataServerInfo; the oldest first
+  blocks::Predecessors predecessors_;
   std::optional<net::MasterSet> followed_;  // all its masters have a thread
   std::set<net::HostPort> leaders_;
   size_t next_number_ = 0;

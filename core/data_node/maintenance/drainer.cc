@@ -204,8 +204,9 @@ absl::StatusOr<bool> Drainer::AwaitTwoLiveWriters(const OpenBlock& block) {
     // A leader that has stalled first works through old heartbeats, and takes them for new.
     since = first_answer_ + poll / 4;
   }
-  if (const Micros now = context_.env->Now(); now < since) context_.tasks->Sleep(since - now);
-  while (!context_.tasks->stopped()) {
+  if (const Micros now = context_.env->Now(); now < since && !context_.tasks->Sleep(since - now))
+    return false;
+  do {
     const Duration period = std::min(context_.env->Now() - since, kPollsToBeHeard * poll);
     const absl::StatusOr<ns::BlockState> live =
         context_.masters->Ask<ns::BlockState>(FindLiveWriters{block.file_id, block.id, period});
@@ -213,8 +214,7 @@ absl::StatusOr<bool> Drainer::AwaitTwoLiveWriters(const OpenBlock& block) {
     JFS_RETURN_IF_ERROR(live.status());
     if (ns::ServersIn(live->writers).size() >= 2) return true;
     if (period == kPollsToBeHeard * poll) break;
-    context_.tasks->Sleep(poll / 4);
-  }
+  } while (context_.tasks->Sleep(poll / 4));
   return false;
 }
 
