@@ -11,6 +11,7 @@
 #include "core/base/identity.h"
 #include "core/base/time.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/master_faults.h"
 #include "sim/cluster/reconfigurer.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
@@ -52,8 +53,6 @@ class Nemesis {
   void Pounce(NodeId node);
   void StrikeRaftCluster();
   void StrikeNode(NodeId node);
-  void StrikeLogDisk(NodeId node);
-  void StrikeNetwork();
   void Destroy(NodeId node);
   void StrikeWholeCluster();
   // Kills all masters, takes away all disks but one, and begins a new cluster with that one.
@@ -68,10 +67,9 @@ class Nemesis {
   // The backend ots
   void StrikeJournalCluster();
   void StrikeReplica(NodeId node);
-  bool Strikes(FaultKind kind, uint64_t who, Ratio rate);
-  Duration Length(FaultKind kind, uint64_t who, Duration low, Duration high) const;
+  MasterFaults faults() const;  // of this round
   void Trace(NodeId node, std::string_view text);
-  std::vector<NodeId> Group(uint64_t bits) const;
+  std::vector<Process*> ProcessesOf(const std::vector<NodeId>& nodes) const;
 
   World* world_;
   Probes* probes_;
