@@ -291,11 +291,24 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
 void BlockStreamer::ForgeOperation() {
   blocks::WriteOperation forged =
       OperationOf(WriteStage::kStreamingRecovery, job_.token.generation_stamp);
-  const uint64_t how = dice_->Between(0, 2);
+  const uint64_t how = dice_->Between(0, 7);
   if (how == 0) forged.token.open = false;
   if (how == 1) ++forged.request.new_generation_stamp;
-  const auto pipe = site_->servers.at(job_.servers.front())
-                        ->Connect(forged, {}, /*transfer=*/how == 2, timeout(), nullptr);
+  DataServer* server = site_->servers.at(job_.servers.front());
+  if (how > 2) {
+    // No server has so many bytes of the block, whether or not it is in the pipeline.
+    const uint64_t beyond = (job_.bytes / blocks::kChunkBytes + 100) * blocks::kChunkBytes;
+    blocks::WriteRequest& request = forged.request;
+    request.min_bytes = request.max_bytes = beyond;
+    if (how == 4) request.stage = WriteStage::kCloseRecovery;
+    if (how == 5) request.start = blocks::kChunkBytes;
+    if (how >= 6) request.stage = WriteStage::kTransfer;
+    if (how == 6) request.start = beyond - blocks::kChunkBytes;
+    if (how == 7) request.start = dice_->Percent(50) ? 1 : beyond;
+    const auto pick = static_cast<ptrdiff_t>(dice_->Between(0, site_->servers.size() - 1));
+    server = std::next(site_->servers.begin(), pick)->second;
+  }
+  const auto pipe = server->Connect(forged, {}, /*transfer=*/how == 2, timeout(), nullptr);
   if (!pipe->AwaitAnswer().status.ok()) return;
   Violate("pipeline", Concat("forgery ", how, " for block ", job_.block.id, " is accepted"));
 }

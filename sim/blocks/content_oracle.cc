@@ -40,14 +40,19 @@ void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& r
   if (const auto* ended = std::get_if<ns::EndBlockRecovery>(&operation)) end(*ended, ended->forced);
   if (reply.code != ns::Code::kOk) return;
   std::visit(Overload{[&](const ns::AddBlock& op) {
-                        Open(std::get<ns::Block>(reply.value), op.client_name);
+                        Open(op.file_id, std::get<ns::Block>(reply.value), op.client_name);
                       },
                       [&](const ns::Append& op) {
-                        const auto& last = std::get<ns::AppendPoint>(reply.value).last_block;
-                        if (last && !op.new_block) Open(*last, op.client_name);
+                        const auto& point = std::get<ns::AppendPoint>(reply.value);
+                        if (point.last_block && !op.new_block)
+                          Open(point.status.id, *point.last_block, op.client_name);
                       },
                       [&](const ns::UpdatePipeline& op) {
                         if (!op.server.empty()) KeepOnly(op.new_block.id, ns::ServersIn(op.server));
+                      },
+                      [&](const ns::DiscardObject& op) {
+                        if (blocks::LineageOf(op.object.stamp) == reply.position.lineage())
+                          reported_.push_back({op.block, op.object.stamp});
                       },
                       [&](const ns::Truncate&) { reshaped_ = Now(); },
                       [&](const ns::Concat&) {
@@ -58,11 +63,12 @@ void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& r
              operation);
 }
 
-void ContentOracle::Open(const ns::Block& block, const std::string& holder) {
+void ContentOracle::Open(ns::InodeId file, const ns::Block& block, const std::string& holder) {
   std::vector<Epoch>& epochs = epochs_[block.id];
   if (!epochs.empty() && epochs.back().holder == holder) return;
   // Clients without contents claim lengths that no object has.
-  Epoch next{.holder = holder, .opened = Now(), .base = block.bytes, .unknown = block.bytes};
+  Epoch next{
+      .holder = holder, .file = file, .opened = Now(), .base = block.bytes, .unknown = block.bytes};
   if (!epochs.empty() && epochs.back().content.size() >= block.bytes) {
     next.content = epochs.back().content;
     next.unknown = std::min(block.bytes, epochs.back().unknown);
@@ -232,7 +238,35 @@ void ContentOracle::CheckBytes(ns::BlockId block, std::string_view bytes, Tick s
   // The reader may have the version that an earlier cluster has written.
 }
 
+// ---- Data servers ----
+
+std::optional<ContentOracle::Unstored> ContentOracle::FindUnstored(const std::string& server,
+                                                                   ns::BlockId block) const {
+  constexpr uint64_t kTailBytes = 8;
+  if (!epochs_.contains(block)) return std::nullopt;
+  const Epoch& epoch = epochs_.at(block).back();
+  const uint64_t owed = OwedBy(server, block, epoch);
+  if (epoch.ended || owed < std::max(epoch.base, epoch.resumed_at) + kTailBytes)
+    return std::nullopt;
+  return Unstored{epoch.file, epoch.content.substr(owed - kTailBytes, kTailBytes)};
+}
+
 // ---- At rest ----
+
+void ContentOracle::CheckNothingElseIsLost(const std::string& server,
+                                           const std::map<std::string, std::string>& files) const {
+  if (corrupt_.contains({server, 0})) return;
+  for (const auto& [block, epochs] : epochs_) {
+    // A server that cannot read who owns the store deletes nothing, even to make room for an
+    // append.
+    if (corrupt_.contains({server, block}) || epochs.size() > 1 || epochs.front().forced) continue;
+    const std::string mark = Concat("_blk_", block, "_");
+    for (const auto& [name, bytes] : files) {
+      if (name.find(mark) != std::string::npos)
+        Violate("lost-and-found", name + " is there without a reason");
+    }
+  }
+}
 
 void ContentOracle::CheckLostAndFound(const std::string& server,
                                       const std::map<std::string, std::string>& files) const {

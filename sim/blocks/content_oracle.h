@@ -71,11 +71,24 @@ class ContentOracle {
   // Returns whether some file was truncated or joined since then.
   bool WasReshaped(Tick start) const { return reshaped_ > start; }
 
+  // ---- Data servers ----
+
+  // Acknowledged bytes that only replicas have.
+  struct Unstored {
+    ns::InodeId file = 0;
+    std::string tail;  // the last few of them
+  };
+  // Returns those that a server must keep for as long as the block is open.
+  std::optional<Unstored> FindUnstored(const std::string& server, ns::BlockId block) const;
+
   // ---- At rest ----
 
   // `files` are those of the server's staging disk, by their names.
   void CheckLostAndFound(const std::string& server,
                          const std::map<std::string, std::string>& files) const;
+  // Without a way back, only corruption and forced recoveries may trouble an operator.
+  void CheckNothingElseIsLost(const std::string& server,
+                              const std::map<std::string, std::string>& files) const;
   // Returns the objects that the masters have accepted or refused. Each must be in use, noted as
   // garbage, or deleted.
   const std::vector<blocks::ObjectId>& reported() const { return reported_; }
@@ -84,6 +97,7 @@ class ContentOracle {
   // The time in which one holder writes a block.
   struct Epoch {
     std::string holder;
+    ns::InodeId file = 0;
     Tick opened = 0;
     uint64_t base = 0;     // bytes that the block had before
     uint64_t unknown = 0;  // bytes that an earlier cluster has written
@@ -98,7 +112,7 @@ class ContentOracle {
     uint64_t resumed_at = 0;  // bytes that were stored when the writer went on
   };
 
-  void Open(const ns::Block& block, const std::string& holder);
+  void Open(ns::InodeId file, const ns::Block& block, const std::string& holder);
   void End(ns::BlockId block, const ns::Object& object, bool forced);
   void KeepOnly(ns::BlockId block, const std::vector<std::string>& servers);
   Epoch* Find(ns::BlockId block, const std::string& holder);

@@ -158,6 +158,9 @@ DataPath::DataPath(World* world, Probes* probes, BlockStore* store, const RunCon
     servers_.push_back(std::make_unique<DataServer>(&site_, first_number_ + i));
   }
   if (servers_.empty()) return;
+  site_.on_removal = [this](const DataServer& server, ns::BlockId block, const std::string& bytes) {
+    CheckRemoval(server, block, bytes);
+  };
   masters_->Watch(
       [this](const auto& command, const auto& reply) { oracle_.OnCommand(command, reply); });
 }
@@ -233,6 +236,16 @@ void DataPath::RunClient(uint64_t client, const std::function<void(uint64_t)>& s
     if (stopping_) return;
     make(due->front());
   }
+}
+
+void DataPath::CheckRemoval(const DataServer& server, ns::BlockId block,
+                            const std::string& bytes) const {
+  const std::optional<ContentOracle::Unstored> owed = oracle_.FindUnstored(server.id(), block);
+  if (!owed || bytes.find(owed->tail) == std::string::npos || server.Has(owed->tail)) return;
+  // Any client may have deleted the file.
+  if (std::get<ns::BlockState>(masters_->Query(ns::FindBlock{owed->file, block}).value).open)
+    Violate("acknowledged-bytes",
+            Concat(server.id(), " removes its replica of block ", block, ", which is not stored"));
 }
 
 // ---- Faults ----
@@ -323,6 +336,10 @@ std::string DataPath::FindUnrest() {
 void DataPath::CheckAtRest() {
   if (servers_.empty()) return;
   for (const auto& [id, server] : site_.servers) oracle_.CheckLostAndFound(id, server->Files());
+  for (const auto& server : servers_) {
+    if (config_.options.part == Tier::kPipeline)
+      oracle_.CheckNothingElseIsLost(server->id(), server->Files());
+  }
   if (masters_->state().block_faults().missing > 0) {
     Violate("blocks", "an object is reported as missing, but none is");
   }

@@ -49,6 +49,7 @@ class DataPath {
 
  private:
   void RunClient(uint64_t client, const std::function<void(uint64_t call)>& step);
+  void CheckRemoval(const DataServer& server, ns::BlockId block, const std::string& bytes) const;
   void RunNemesis();
   void Strike(size_t index, Dice* dice);
   void RunOperator();

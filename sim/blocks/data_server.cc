@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
 
 #include "core/base/check.h"
 #include "core/base/codec.h"
@@ -44,11 +45,12 @@ std::optional<Probe> ProbeOf(blocks::Event event) {
 }
 
 // Unlike a user, it does not retry until the faults are over.
-absl::StatusOr<MasterGroup::Answer> AskOnce(const Site& site, const ns::Query& query) {
+absl::StatusOr<MasterGroup::Answer> AskOnce(const Site& site, const MasterClient* client,
+                                            const ns::Query& query) {
   const auto plan = [&](auto&) { return MasterGroup::Plan(query); };
-  if (site.network == nullptr) return site.masters->Ask(plan);
-  net::MasterSelector selector({.addresses = site.network->addresses()}, /*seed=*/1);
-  return site.network->Ask(&selector, plan, 4 * kSecond);
+  if (client == nullptr) return site.masters->Ask(plan);
+  net::MasterSelector selector({.addresses = client->list()->addresses()}, /*seed=*/1);
+  return site.network->Ask(&selector, /*list=*/nullptr, plan, 4 * kSecond);
 }
 
 }  // namespace
@@ -155,6 +157,9 @@ DataServer::DataServer(Site* site, uint64_t number)
         site->world, site->probes, DecisionKey::Of(5300, number, i), on_fault,
         [this] { MayPause(Callee::kDisk); }, Concat("/staging", i));
     disks_.back().ShareDescriptorsWith(disks_.front());
+    disks_.back().WatchRemovals([this](ns::BlockId block, const std::string& bytes) {
+      if (site_->on_removal) site_->on_removal(*this, block, bytes);
+    });
     if ((number + i) % 2 == 0) disks_.back().AddForeignLostAndFound();
   }
 }
@@ -165,6 +170,11 @@ std::map<std::string, std::string> DataServer::Files() const {
     for (auto& [name, bytes] : one.Files()) files[Concat(one.path(), "/", name)] = std::move(bytes);
   }
   return files;
+}
+
+bool DataServer::Has(std::string_view bytes) const {
+  return std::ranges::any_of(
+      Files(), [&](const auto& file) { return file.second.find(bytes) != std::string::npos; });
 }
 
 // ---- The process ----
@@ -181,6 +191,7 @@ void DataServer::Main() {
   std::vector<blocks::Disk*> disks;
   for (StagingDisk& one : disks_) disks.push_back(&one);
   leaving_ = false;
+  predecessors_ = {};
   if (site_->network != nullptr) {
     const auto list = std::make_shared<net::MasterList>(site_->network->addresses());
     client_ = std::make_unique<MasterClient>(site_->world, site_->network, dice_.Next(),
@@ -222,9 +233,23 @@ absl::Status DataServer::StartTasks() {
   return chooser_->Start();
 }
 
-void DataServer::SendHeartbeat(const blocks::DataServerInfo& self) {
+void DataServer::SendHeartbeat(blocks::DataServerInfo self) {
   if (chooser_ == nullptr) return masters()->Heartbeat(self);
-  chooser_->SetLeaders(site_->network->Heartbeat(self));
+  self.predecessors = predecessors_.ids();
+  blocks::CacheReports& reports = node_->context().cache->reports();
+  std::set<net::HostPort> leaders;
+  for (const net::HostPort& address : client_->list()->addresses(/*with_removed=*/true)) {
+    const uint64_t master = HashCombine(Hash64(address.host), address.port);
+    const blocks::CacheReport cached = reports.Take(master);
+    const std::optional<HeartbeatResponse> response =
+        Now() < cut_off_until_ ? std::nullopt : site_->network->Heartbeat(address, self, cached);
+    reports.Finish(master, response.has_value() && response->cache_accepted);
+    if (!response.has_value()) continue;
+    client_->list()->Learn(response->announced, /*served=*/true);
+    predecessors_.Update(response->succession.replaced, response->succession.returned);
+    if (response->leads) leaders.insert(address);
+  }
+  chooser_->SetLeaders(std::move(leaders));
 }
 
 void DataServer::Kill() {
@@ -254,6 +279,7 @@ std::unique_ptr<Pipe> DataServer::Connect(blocks::WriteOperation operation,
   });
   if (node_ == nullptr) return std::move(near);
   operation.targets = targets.size();
+  operation.token = blocks::DecodeBlockToken(blocks::EncodeBlockToken(operation.token)).value();
   const auto connection =
       std::make_shared<Connection>(this, std::move(far), operation, std::move(targets));
   // Some requests overtake others.
@@ -357,7 +383,7 @@ bool DataServer::Drain(bool drains, Duration timeout) {
   Trace(drains ? "is drained" : "is put into service");
   const auto wanted = drains ? blocks::AdminState::kDrained : blocks::AdminState::kInService;
   for (const Micros end = Now() + timeout; Now() < end; Sleep(kSecond)) {
-    const auto answer = AskOnce(*site_, ns::GetSafeMode{});
+    const auto answer = AskOnce(*site_, client_.get(), ns::GetSafeMode{});
     if (!answer.ok()) continue;
     const auto server = answer->manager->Drain(id_, drains, Now());
     if (server.ok() && (*server)->admin_state == wanted) return true;
@@ -377,6 +403,12 @@ void DataServer::Pause(Duration time) {
   site_->probes->Hit(Probe::kServersSilent);
   Trouble(time);
   threads_.PauseUntil(Now() + time);
+}
+
+void DataServer::CutOffMasters(Duration time) {
+  Trace(Concat("reaches no master for ", time / kMillisecond, " ms"));
+  Trouble(time);
+  cut_off_until_ = std::max(cut_off_until_, Now() + time);
 }
 
 void DataServer::MayPause(Callee callee) {
@@ -447,6 +479,7 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
     Trouble(delay);
     Sleep(delay);
   }
+  if (Now() < cut_off_until_) Sleep(cut_off_until_ - Now());
   const auto ask_leader = [&] {
     const auto answer = masters()->Ask([&](auto& manager) { return manager.PlanCall(request); });
     return RespondToDataServer(request, answer, Now());

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/data_node/data_node.h"
+#include "core/data_node/predecessors.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/content_oracle.h"
 #include "sim/blocks/master_client.h"
@@ -44,6 +45,8 @@ struct Site {
   bool snapshots = false;     // a client takes them, and writers report their lengths
   // If set, data servers find the leader by themselves, instead of calling `masters`.
   MasterNetwork* network = nullptr;
+  // Hears of each replica whose data a server has just removed, with that file's bytes.
+  std::function<void(const DataServer&, ns::BlockId, const std::string&)> on_removal = nullptr;
 };
 
 // The machine of a data server. Its process is the blocks::DataNode of `nameraft-data`, on
@@ -81,18 +84,24 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool Drain(bool drains, Duration timeout);
   void EvictWriters();
   void Pause(Duration time);
+  // For that time it reaches clients, other servers and the store, but no master.
+  void CutOffMasters(Duration time);
   // For that time it reaches these masters in place of its own. They must outlive the process.
   void Misdirect(MasterGroup* masters, Duration time);
   // Every third server has two staging disks, and the others one for any `pick`.
   StagingDisk& disk(uint64_t pick) { return disks_[pick % disks_.size()]; }
   // Returns the files of all of them, by their paths.
   std::map<std::string, std::string> Files() const;
+  // Returns whether one of them has these bytes anywhere.
+  bool Has(std::string_view bytes) const;
   // Every second server has a disk only for the cache. Its faults excuse nothing.
   StagingDisk& cache_disk() { return number_ % 2 == 0 ? cache_disk_ : disk(0); }
 
   // ---- For oracles ----
 
   const std::string& id() const { return id_; }
+  // As an operator names it. It stays when the machine is replaced.
+  std::string address() const { return "data:" + std::to_string(number_); }
   // Returns whether a fault has struck this server or its connections since then.
   bool TroubledSince(Micros time) const { return troubled_until_ >= time; }
   // Returns whether a fault may have destroyed a replica since then.
@@ -124,7 +133,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   void Main();
   absl::Status StartTasks();
-  void SendHeartbeat(const blocks::DataServerInfo& self);
+  void SendHeartbeat(blocks::DataServerInfo self);
   void Kill();
   void ReplaceMachine(Duration down);
   // Sometimes suspends the process right here, at a call of this kind.
@@ -142,7 +151,9 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::string id_;
   bool halted_ = false, leaving_ = false, lost_power_ = false;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
+  Micros cut_off_until_;
   MasterGroup* misdirected_ = nullptr;
+  blocks::Predecessors predecessors_;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts
   std::unique_ptr<MasterClient> client_;    // these two need Site::network
   std::unique_ptr<blocks::LeaderChooser> chooser_;

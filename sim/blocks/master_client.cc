@@ -26,8 +26,8 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   std::unique_ptr<net::MasterSelector> selector = std::move(idle_.back());
   idle_.pop_back();
   const absl::StatusOr<MasterGroup::Answer> answer = network_->Ask(
-      selector.get(), [&](auto& manager) { return manager.PlanCall(request); }, timeout_);
-  if (answer.ok()) last_leader_ = {selector->current(), {}};
+      selector.get(), list(), [&](auto& manager) { return manager.PlanCall(request); }, timeout_);
+  if (answer.ok()) last_leader_ = {selector->current(), answer->announced};
   idle_.push_back(std::move(selector));
   return RespondToDataServer(request, answer, world_->now());
 }

@@ -3,7 +3,6 @@
 
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -14,16 +13,27 @@
 
 namespace jfs::sim {
 
+struct HeartbeatResponse {
+  bool leads = false;
+  bool cache_accepted = false;
+  blocks::DataServerRegistry::Succession succession = {};
+  net::MasterSet announced = {};
+};
+
 // The addresses in a client's configuration, and the masters that have them at present.
 class MasterNetwork {
  public:
   virtual ~MasterNetwork() = default;
   virtual std::vector<net::HostPort> addresses() const = 0;
-  // Like MasterGroup::Ask, but `selector` must find the leader.
+  // Like MasterGroup::Ask, but `selector` must find the leader. `list`, which may be null, learns
+  // what the masters announce.
   virtual absl::StatusOr<MasterGroup::Answer> Ask(net::MasterSelector* selector,
-                                                  MasterGroup::Planner plan, Duration timeout) = 0;
-  // Goes to all addresses. Returns those at which a master calls itself leader.
-  virtual std::set<net::HostPort> Heartbeat(const blocks::DataServerInfo& server) = 0;
+                                                  net::MasterList* list, MasterGroup::Planner plan,
+                                                  Duration timeout) = 0;
+  // Returns nothing unless a master accepts it at once.
+  virtual std::optional<HeartbeatResponse> Heartbeat(const net::HostPort& address,
+                                                     const blocks::DataServerInfo& server,
+                                                     const blocks::CacheReport& cached) = 0;
 };
 
 // Returns what a data server gets for the leader's answer to its request.

@@ -11,6 +11,7 @@
 
 #include "core/block_manager/block_manager.h"
 #include "core/kv/memory_store.h"
+#include "core/net/master_list.h"
 #include "core/ns/namespace.h"
 
 namespace jfs::sim {
@@ -25,6 +26,7 @@ class MasterGroup {
   struct Answer {
     ns::Reply reply;
     std::shared_ptr<blocks::BlockManager> manager;  // of the master that has answered
+    net::MasterSet announced = {};                  // by that master
   };
 
   virtual ~MasterGroup() = default;

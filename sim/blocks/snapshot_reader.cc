@@ -40,9 +40,11 @@ void ReadSnapshotFile(Site* site, Dice* dice, ContentOracle::Tick start, const s
 absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
                                         const blocks::LocatedBlock& located) {
   const ns::Block& block = located.block;
-  JFS_ASSIGN_OR_RETURN(blocks::BlockReader reader,
-                       blocks::BlockReader::Open(context, located.token, block.id,
-                                                 block.generation_stamp, block.bytes));
+  const blocks::BlockToken token =
+      blocks::DecodeBlockToken(blocks::EncodeBlockToken(located.token)).value();
+  JFS_ASSIGN_OR_RETURN(
+      blocks::BlockReader reader,
+      blocks::BlockReader::Open(context, token, block.id, block.generation_stamp, block.bytes));
   if (reader.bytes() < block.bytes) return absl::OutOfRangeError("the block is shorter");
   blocks::BlockReader::Piece piece;
   JFS_RETURN_IF_ERROR(reader.Read(0, block.bytes, &piece));

@@ -101,6 +101,7 @@ StagingDisk::StagingDisk(World* world, Probes* probes, DecisionKey who,
       on_fault_(std::move(on_fault)),
       before_call_(std::move(before_call)),
       path_(std::move(path)),
+      frailty_(world->Chance(Stream::kNemesis, who, {1, 6}) ? 12 : 1),
       versions_(1) {}
 
 absl::Status StagingDisk::Work(Ratio failure, ns::BlockId lost) {
@@ -112,8 +113,8 @@ absl::Status StagingDisk::Work(Ratio failure, ns::BlockId lost) {
 
 absl::Status StagingDisk::DrawError(Ratio failure, ns::BlockId lost) {
   JFS_RETURN_IF_ERROR(CheckAlive());
-  if (!dice_.Fault(FaultKind::kDataDiskError, failure, failure.denominator))
-    return absl::OkStatus();
+  const Ratio rate = {frailty_ * failure.numerator, failure.denominator};
+  if (!dice_.Fault(FaultKind::kDataDiskError, rate, failure.denominator)) return absl::OkStatus();
   probes_->Hit(Probe::kStagingErrors);
   on_fault_(lost);
   return absl::UnavailableError("input/output error");
@@ -195,7 +196,11 @@ absl::Status StagingDisk::Link(const std::string& path, const std::string& name)
 absl::Status StagingDisk::Remove(const std::string& name) {
   JFS_RETURN_IF_ERROR(CheckWritable());
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
-  if (names_.erase(name) > 0) versions_.push_back(names_);
+  const auto removed = names_.extract(name);
+  if (removed.empty()) return absl::OkStatus();
+  versions_.push_back(names_);
+  if (on_removal_ && name.ends_with(".data"))
+    on_removal_(removed.mapped()->block, removed.mapped()->bytes);
   return absl::OkStatus();
 }
 

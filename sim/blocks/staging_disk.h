@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/blocks/disk.h"
@@ -46,6 +47,10 @@ class StagingDisk final : public blocks::Disk {
   std::shared_ptr<const std::string> BytesOf(int descriptor) const;
   // For the disks of one machine, before any file is opened.
   void ShareDescriptorsWith(const StagingDisk& other) { descriptors_ = other.descriptors_; }
+  // `watcher` hears of each removal of a replica's data, with its block and its bytes.
+  void WatchRemovals(std::function<void(ns::BlockId, const std::string&)> watcher) {
+    on_removal_ = std::move(watcher);
+  }
   // Returns all files by their names, for oracles.
   std::map<std::string, std::string> Files() const;
 
@@ -87,6 +92,8 @@ class StagingDisk final : public blocks::Disk {
   const std::function<void(ns::BlockId)> on_fault_;
   const std::function<void()> before_call_;
   const std::string path_;
+  const uint32_t frailty_;  // multiplies the rates of its errors
+  std::function<void(ns::BlockId, const std::string&)> on_removal_;
   std::set<std::string> folders_;
   std::optional<std::string> foreign_folder_;
   Names names_;

@@ -49,7 +49,7 @@ absl::Status StoreClient::Call(const std::function<void(BlockStore::Done)>& requ
   };
   for (int attempt = 0; attempt < kStoreAttempts; ++attempt) {
     before_call_();
-    if (dice_.Fault(FaultKind::kStoreError, {1, 60}, 1)) return Rejection();
+    if (dice_.Fault(FaultKind::kStoreError, error_rate_, 1)) return Rejection();
     const auto outcome = std::make_shared<Outcome>();
     request([outcome](bool ok) {
       outcome->ok = ok;
@@ -114,6 +114,8 @@ absl::Status StoreClient::List(const std::string& prefix,
                                absl::FunctionRef<void(const std::string&, uint64_t)> found) {
   // A volume has 256 folders, so only a few of them take time.
   if (dice_.Percent(1)) Sleep(dice_.Between(0, kSecond));
+  const bool of_one_block = prefix.ends_with('_');
+  if (of_one_block && dice_.Fault(FaultKind::kStoreError, error_rate_, 3)) return Rejection();
   const auto& objects = store_->objects();
   const auto is_listed = [&](auto at) {
     return at != objects.end() && at->first.starts_with(prefix);

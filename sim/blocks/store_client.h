@@ -22,7 +22,11 @@ class StoreClient final : public blocks::ObjectStore {
   // Uploads come from `disk`. `before_call` runs before each request.
   StoreClient(World* world, BlockStore* store, const StagingDisk* disk, DecisionKey who,
               std::function<void()> before_call)
-      : store_(store), disk_(disk), dice_(world, who), before_call_(std::move(before_call)) {}
+      : store_(store),
+        disk_(disk),
+        dice_(world, who),
+        before_call_(std::move(before_call)),
+        error_rate_{world->Chance(Stream::kNemesis, who, {1, 6}) ? 10u : 1u, 60} {}
 
   std::unique_ptr<Upload> StartUpload(const std::string& name,
                                       const blocks::LocalFile& file) override;
@@ -45,6 +49,7 @@ class StoreClient final : public blocks::ObjectStore {
   const StagingDisk* const disk_;
   Dice dice_;
   const std::function<void()> before_call_;
+  const Ratio error_rate_;
 };
 
 }  // namespace jfs::sim

@@ -125,6 +125,7 @@ class Process {
   const node::Config& config() const { return options_.config; }
   // For the next start.
   void Configure(const node::MirrorConfig& mirror) { options_.config.mirror = mirror; }
+  void Configure(const node::Config& config) { options_.config = config; }
   void ConfigureToJoin() { options_.config.raft.joins = true; }
   void Install(MasterFactory version) { version_ = version; }
 

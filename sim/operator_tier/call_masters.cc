@@ -43,6 +43,17 @@ std::vector<net::HostPort> AddressesAt(const std::string& site) {
   return {{site, 1}, {site, 2}, {site, 3}};
 }
 
+net::MasterSet AnnouncementOf(const Process& master, const std::string& site) {
+  const raft::Membership& membership = master.status().raft.membership;
+  if (membership.configuration.revision == 0) return {};
+  net::MasterSet set{membership.cluster.value, membership.configuration.revision};
+  for (const raft::Server& server : membership.configuration.servers)
+    set.members.push_back({site, static_cast<uint16_t>(server.node.value)});
+  for (const raft::Server& server : membership.configuration.removed)
+    set.removed.push_back({site, static_cast<uint16_t>(server.node.value)});
+  return set;
+}
+
 absl::StatusOr<MasterGroup::Answer> CallMasters(World* world, net::MasterSelector* selector,
                                                 const ClientCall& call, Dialer dial) {
   using enum node::ClientReply::Outcome;
@@ -53,15 +64,21 @@ absl::StatusOr<MasterGroup::Answer> CallMasters(World* world, net::MasterSelecto
     if (world->now() >= deadline) break;
     JFS_ASSIGN_OR_RETURN(const CallAttempt attempt,
                          dial(selector->current(), call.declares_retries && attempts > 0));
-    if (attempt.master != nullptr) AwaitResponse(world, selector, attempt, deadline);
+    net::MasterSet announced;
+    if (attempt.master != nullptr) {
+      announced = AnnouncementOf(*attempt.master, selector->current().host);
+      AwaitResponse(world, selector, attempt, deadline);
+    }
     std::optional<node::ClientReply>& reply = attempt.slot->reply;
+    if (reply.has_value() && call.list != nullptr)
+      call.list->Learn(announced, /*served=*/reply->outcome == kReply);
     if (!reply.has_value() || reply->outcome == kNotLeader || reply->outcome == kUnknown) {
       selector->FailOver(world->now());
     } else if (reply->outcome != kReply) {
       Sleep(selector->Backoff(++retries));
     } else {
       selector->OnServed();
-      return MasterGroup::Answer{std::move(reply->reply), attempt.manager};
+      return MasterGroup::Answer{std::move(reply->reply), attempt.manager, std::move(announced)};
     }
   }
   return absl::UnavailableError("no master has answered");

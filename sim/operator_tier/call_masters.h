@@ -19,6 +19,7 @@ struct ClientCall {
   Duration timeout;
   bool declares_retries;  // as Hadoop's client does, so that followers forward them
   ns::Caller caller = MasterGroup::Superuser();
+  net::MasterList* list = nullptr;  // learns what the masters announce
 };
 
 // One attempt of a call at one address.
@@ -30,8 +31,11 @@ struct CallAttempt {
 using Dialer =
     absl::FunctionRef<absl::StatusOr<CallAttempt>(const net::HostPort&, bool declared_retry)>;
 
-// Returns the addresses of a site's three masters. The port is the id of the master.
+// Returns the addresses of a site's first three masters. The port is the id of the master.
 std::vector<net::HostPort> AddressesAt(const std::string& site);
+
+// Returns the set of masters that this one announces. REQUIRES: it runs, at this site.
+net::MasterSet AnnouncementOf(const Process& master, const std::string& site);
 
 // Drives `selector` as rpc::IpcClient does, until the call has a response or times out. Throws a
 // Violation if it clings to a frozen master.

@@ -22,7 +22,8 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
       bugs_(bugs),
       network_(world, probes, {.generation = number}, this),
       ports_(world, probes, &network_),
-      selector_({.addresses = AddressesAt("masters")}, number) {
+      list_(std::make_shared<net::MasterList>(AddressesAt("masters"))),
+      selector_({.masters = list_}, number) {
   options_.generation = options_.disk.generation = number;
   node::Config& config = options_.config;
   config.bugs = bugs;
@@ -38,7 +39,7 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   while (masters_.size() < masters) AddMachine();
 }
 
-void Deployment::AddMachine() {
+NodeId Deployment::AddMachine() {
   const NodeId id(masters_.size() + 1);
   raft::Config& raft = options_.config.raft;
   options_.config.log.identity.node = raft.self = id;
@@ -48,6 +49,7 @@ void Deployment::AddMachine() {
   masters_.push_back(std::make_unique<Process>(
       world_, probes_, id, options_,
       NodeClock(world_->now(), Micros(1000 * kSecond), TrueTime(*world_)), host));
+  return id;
 }
 
 void Deployment::Grow() {
@@ -61,6 +63,11 @@ void Deployment::Grow() {
   AwaitLeader().Take(node::ChangeMasters{node::CallHandle(), request});
 }
 
+void Deployment::Retire(NodeId node) {
+  retired_ = node;
+  Crash(node, kSecond);
+}
+
 WallMillis Deployment::TrueTime(const World& world) {
   return WallMillis(1'700'000'000'000 + world.now().value / kMillisecond);
 }
@@ -71,16 +78,41 @@ void Deployment::Configure(const node::MirrorConfig& mirror, MirrorService* serv
   for (const auto& master : masters_) master->Configure(mirror);
 }
 
+void Deployment::SetSettings(const ns::Settings& settings) {
+  options_.config.settings = settings;
+  for (const auto& master : masters_) {
+    node::Config config = master->config();
+    config.settings = settings;
+    master->Configure(config);
+  }
+}
+
+void Deployment::Exclude(std::set<std::string, std::less<>> names) {
+  excluded_ = std::move(names);
+  for (const auto& [node, port] : heartbeats_) port.manager()->Exclude(excluded_);
+}
+
+void Deployment::ExpectRefusal(NodeId node, const node::Config& wrong) {
+  const node::Config right = process(node).config();
+  process(node).Configure(wrong);
+  refusing_ = node;
+  Crash(node, kMillisecond);
+  faults_->Await("the refusal of a wrong configuration", [this] { return refusing_ == NodeId(); });
+  process(node).Configure(right);
+}
+
 void Deployment::Start() {
   for (const auto& master : masters_) StartIfDown(master->id());
 }
 
 void Deployment::StartIfDown(NodeId node) {
-  if (process(node).running()) return;
-  managers_[node] = std::make_shared<blocks::BlockManager>(blocks::BlockManager::Options{
+  if (process(node).running() || node == retired_) return;
+  const blocks::BlockManager::Options options{
       .recovery = {3 * kSecond, 8 * kSecond, FaultPeriods::kGoneTimeout},
       .gc_delay = kSecond,
-      .bugs = bugs_});
+      .bugs = bugs_};
+  heartbeats_.insert_or_assign(node, HeartbeatPort(world_, &process(node), options));
+  ManagerOf(node)->Exclude(excluded_);
   ports_.OnStart(&process(node));
   process(node).Start();
 }
@@ -90,6 +122,7 @@ void Deployment::CutPower() {
   serving_term_ = {};
   for (const auto& master : masters_) {
     master->Kill();
+    master->ForgetCopy();  // a rescue may follow
     ports_.OnEnd(master->id());
     network_.CloseAll(master->id());
   }
@@ -103,6 +136,27 @@ void Deployment::Crash(NodeId node, Duration down) {
   world_->After(down, [this, node, cuts = power_cuts_] {
     if (cuts == power_cuts_) StartIfDown(node);
   });
+}
+
+void Deployment::NoteDamage(Process* master, Duration settling_time) {
+  damaged_.emplace(master, world_->now() + settling_time, committed_);
+}
+
+void Deployment::CheckRepaired() {
+  if (damaged_.has_value() && damaged_->CheckRepaired(world_->now(), members())) damaged_.reset();
+}
+
+void Deployment::AwaitRepaired() const {
+  faults_->Await("the repair of a master",
+                 [this] { return !damaged_.has_value() && leader() != nullptr; });
+}
+
+std::vector<Process*> Deployment::members() const {
+  std::vector<Process*> members;
+  for (const auto& master : masters_) {
+    if (master->id() != retired_) members.push_back(master.get());
+  }
+  return members;
 }
 
 Process* Deployment::leader() const {
@@ -129,7 +183,7 @@ absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
 
 absl::StatusOr<MasterGroup::Answer> Deployment::AskAs(const ns::Caller& caller,
                                                       const ns::CallId& id, Planner plan) {
-  const ClientCall call{plan, id, 20 * kSecond, /*declares_retries=*/true, caller};
+  const ClientCall call{plan, id, 20 * kSecond, /*declares_retries=*/true, caller, list_.get()};
   net::MasterSelector selector = selector_;
   absl::StatusOr<Answer> answer;
   faults_->Retry([&] {
@@ -142,15 +196,21 @@ absl::StatusOr<MasterGroup::Answer> Deployment::AskAs(const ns::Caller& caller,
   return answer;
 }
 
+Process* Deployment::FindReachable(const net::HostPort& address) {
+  const NodeId node(address.port);
+  const bool runs = node.value <= masters_.size() && process(node).running();
+  return runs && world_->now() >= cut_off_until_[node] ? &process(node) : nullptr;
+}
+
 absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const ClientCall& call,
                                              bool declared_retry) {
+  if (FindReachable(address) == nullptr) return CallAttempt();
   const NodeId node(address.port);
-  if (node.value > masters_.size() || !process(node).running()) return CallAttempt();
   const Process& master = process(node);
   // Only the leader's block manager can plan a call, also one that is forwarded.
   const Process* const planner = master.status().serving ? &master : leader();
   if (planner == nullptr) return CallAttempt();
-  CallAttempt attempt{&master, managers_.at(planner->id())};
+  CallAttempt attempt{&master, ManagerOf(planner->id())};
   JFS_ASSIGN_OR_RETURN(Plan plan, call.plan(*attempt.manager));
   if (planner->node().state()->recovery().state == ns::RecoveryState::kNone)
     drill_.OnCall(planner->state().store().contents(), TrueTime(*world_), call.caller, plan);
@@ -161,32 +221,28 @@ absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const
 
 bool Deployment::CanSpareMaster() const {
   const Process* const first = leader();
-  return first != nullptr && std::ranges::count_if(masters_, [first](const auto& master) {
-                               if (!master->running() || master->paused()) return false;
-                               const raft::Status& raft = master->status().raft;
-                               return raft.membership.voters().size() == 3 &&
-                                      !raft.membership.configuration.changing() &&
-                                      !raft.recovering && !raft.state_lost &&
-                                      raft.durable >= first->status().raft.commit;
-                             }) == 3;
+  if (first == nullptr || damaged_.has_value() || members().size() != 3) return false;
+  return std::ranges::count_if(members(), [first](const auto& master) {
+           if (!master->running() || master->paused()) return false;
+           const raft::Status& raft = master->status().raft;
+           return raft.membership.voters().size() == 3 &&
+                  !raft.membership.configuration.changing() && !raft.recovering &&
+                  !raft.state_lost && raft.durable >= first->status().raft.commit;
+         }) == 3;
 }
 
-void Deployment::Heartbeat(const blocks::DataServerInfo& server) {
-  for (const auto& master : masters_) {
-    if (!master->running() || master->paused()) continue;
-    blocks::BlockManager& manager = *managers_.at(master->id());
-    (void)manager.OnHeartbeat(server, world_->now());
-    manager.servers().Expire(world_->now());
-    if (!master->status().serving) continue;
-    if (manager.ShowsRollback(server, *master->node().state())) {
-      master->Take(
-          node::PositionSeen{server.seen.position, "a data server", server.seen.last_stamp});
-    }
-  }
+std::optional<HeartbeatResponse> Deployment::TakeHeartbeat(const net::HostPort& address,
+                                                           const blocks::DataServerInfo& server,
+                                                           const blocks::CacheReport& cached) {
+  const Process* const master = FindReachable(address);
+  if (master == nullptr) return std::nullopt;
+  std::optional<HeartbeatResponse> response = heartbeats_.at(master->id()).Accept(server, cached);
+  if (response.has_value()) response->announced = AnnouncementOf(*master, address.host);
+  return response;
 }
 
 void Deployment::Leave(const std::string& server) {
-  for (const auto& [node, manager] : managers_) manager->servers().Leave(server);
+  for (const auto& [node, port] : heartbeats_) port.manager()->servers().Leave(server);
 }
 
 ns::Reply Deployment::Query(ns::Query query) const {
@@ -210,8 +266,11 @@ void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
 }
 
 void Deployment::Stepped(NodeId node, const Master& master, const node::Output& /*output*/) {
-  if (master.status().serving) serving_term_ = std::max(serving_term_, master.status().raft.term);
-  managers_.at(node)->Follow(master.current()->state(), world_->now());
+  if (master.status().serving) {
+    serving_term_ = std::max(serving_term_, master.status().raft.term);
+    committed_ = master.status().raft.commit.value;
+  }
+  heartbeats_.at(node).OnStep();
   ports_.OnStep(node);
   CheckCost(process(node));
 }
@@ -247,9 +306,17 @@ void Deployment::Answered(NodeId node, uint64_t /*run*/, node::ClientReply reply
 }
 
 void Deployment::Died(NodeId node, Death death) {
-  if (death.injected || absl::StrContains(death.status.message(), kStateError))
-    return Crash(node, kSecond);
-  Violate("stopped", Concat(MasterName(number_, node), ": ", MessageOf(death.status)));
+  const auto says = [&](const char* text) {
+    return absl::StrContains(death.status.message(), text);
+  };
+  if (node == refusing_ && absl::IsFailedPrecondition(death.status)) {
+    refusing_ = NodeId();
+  } else if (damaged_.has_value() && damaged_->id() == node) {
+    damaged_->FollowAdvice(death.status, /*led=*/leader() != nullptr);
+  } else if (!death.injected && !death.drained && !says(kStateError) && !says(kInjectedDiskError)) {
+    Violate("stopped", Concat(MasterName(number_, node), ": ", MessageOf(death.status)));
+  }
+  Crash(node, kSecond);
 }
 
 }  // namespace jfs::sim

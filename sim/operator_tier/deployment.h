@@ -4,6 +4,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "core/raft/raft.h"
@@ -15,7 +18,9 @@
 #include "sim/operator_tier/call_drill.h"
 #include "sim/operator_tier/call_masters.h"
 #include "sim/operator_tier/client_ports.h"
+#include "sim/operator_tier/damaged_master.h"
 #include "sim/operator_tier/fault_periods.h"
+#include "sim/operator_tier/heartbeat_port.h"
 #include "sim/world/threads.h"
 
 namespace jfs::sim {
@@ -44,9 +49,32 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   void Crash(NodeId node, Duration down);
   // Starts two more masters, and asks the sole one to add them. It can be repeated.
   void Grow();
+  // Adds a machine that may join the cluster. It does not run yet.
+  NodeId AddMachine();
+  void StartIfDown(NodeId node);
+  // Shuts down a master that has been removed, for good. There is at most one.
+  void Retire(NodeId node);
+  NodeId retired() const { return retired_; }
+  // Restarts a master with a wrong configuration, and waits until it has refused that. Its
+  // next start has the right one.
+  void ExpectRefusal(NodeId node, const node::Config& wrong);
+  // For the next start of all masters.
+  void SetSettings(const ns::Settings& settings);
+  // For the masters that run or start from now on. The data servers with these names stay drained.
+  void Exclude(std::set<std::string, std::less<>> names);
   bool grown() const { return masters_.size() > options_.config.raft.initial_members.size(); }
   // While the link is down, no request reaches the mirror.
   void SetMirrorLink(bool up) { mirror_link_ = up; }
+
+  // Until then, no client and no data server reaches the master.
+  void CutOffClients(NodeId node, Micros until) { cut_off_until_[node] = until; }
+
+  // A destroying fault has struck. REQUIRES: CanSpareMaster() before it.
+  void NoteDamage(Process* master, Duration settling_time);
+  // Call it every second.
+  void CheckRepaired();
+  // Waits until no master is damaged, and there is a leader.
+  void AwaitRepaired() const;
 
   // Returns the master that serves clients, or null.
   Process* leader() const;
@@ -55,6 +83,13 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   uint64_t number() const { return number_; }
   Network& network() { return network_; }
   const std::vector<std::unique_ptr<Process>>& masters() const { return masters_; }
+  // Returns them without one that has been removed.
+  std::vector<Process*> members() const;
+  MirrorService* mirror_service() const { return service_; }
+  // REQUIRES: it has been started.
+  const std::shared_ptr<blocks::BlockManager>& ManagerOf(NodeId node) const {
+    return heartbeats_.at(node).manager();
+  }
 
   // Returns whether three voters run and have the whole log.
   bool CanSpareMaster() const;
@@ -63,11 +98,15 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   // Sends a call to the master at one of AddressesAt. Returns the error of its plan.
   absl::StatusOr<CallAttempt> Dial(const net::HostPort& address, const ClientCall& call,
                                    bool declared_retry);
+  std::optional<HeartbeatResponse> TakeHeartbeat(const net::HostPort& address,
+                                                 const blocks::DataServerInfo& server,
+                                                 const blocks::CacheReport& cached);
 
   // Like Hadoop's client, it repeats a call with the same id until the faults are over.
   absl::StatusOr<Answer> Ask(Planner plan) override;
   absl::StatusOr<Answer> AskAs(const ns::Caller& caller, const ns::CallId& id, Planner plan);
-  void Heartbeat(const blocks::DataServerInfo& server) override;
+  // A Rack calls TakeHeartbeat instead.
+  void Heartbeat(const blocks::DataServerInfo& /*server*/) override {}
   void Leave(const std::string& server) override;
   void Watch(Watcher /*watcher*/) override {}
   // These wait for a leader.
@@ -78,8 +117,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   ns::Reply Query(ns::Query query) const override;
 
  private:
-  void AddMachine();
-  void StartIfDown(NodeId node);
+  // Returns null unless a master that runs can be reached there.
+  Process* FindReachable(const net::HostPort& address);
   Process& process(NodeId node) const { return *masters_[node.value - 1]; }
   // Throws a Violation if its last step has read too many rows.
   void CheckCost(const Process& master);
@@ -103,12 +142,18 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   Network network_;
   ClientPorts ports_;
   CallDrill drill_{world_, number_, bugs_};
-  net::MasterSelector selector_;  // as the last call of Ask has left it
+  const std::shared_ptr<net::MasterList> list_;  // of the users
+  net::MasterSelector selector_;                 // as the last call of Ask has left it
   uint64_t power_cuts_ = 0;
   raft::Term serving_term_;  // the highest in which a master has served since the last power cut
   ProcessOptions options_;
   std::vector<std::unique_ptr<Process>> masters_;
-  std::map<NodeId, std::shared_ptr<blocks::BlockManager>> managers_;
+  std::map<NodeId, HeartbeatPort> heartbeats_;
+  std::map<NodeId, Micros> cut_off_until_;
+  std::optional<DamagedMaster> damaged_;
+  uint64_t committed_ = 0;  // as the last leader knew it
+  NodeId retired_, refusing_;
+  std::set<std::string, std::less<>> excluded_;
   std::map<NodeId, uint64_t> commands_applied_;  // before this step
   MirrorService* service_ = nullptr;
   bool mirror_link_ = true;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/concat.h"
+#include "sim/cluster/node_clock.h"
 #include "sim/oracle/violation.h"
 #include "sim/world/threads.h"
 
@@ -32,6 +33,7 @@ FaultPeriods::FaultPeriods(World* world, Probes* probes) : world_(world) {
   SetActive(false);
   world->WatchFaults([this, probes](FaultKind kind) {
     if (!PeriodicFaults().Has(kind)) return;
+    struck_.Add(kind);
     Excuse(kind);
     probes->HitOverlap({procedure_, std::string(FaultName(kind))});
   });
@@ -39,6 +41,11 @@ FaultPeriods::FaultPeriods(World* world, Probes* probes) : world_(world) {
 
 void FaultPeriods::Excuse(FaultKind kind) {
   excused_until_ = std::max(excused_until_, world_->now() + DisturbanceOf(kind) + kHealingTime);
+}
+
+Micros FaultPeriods::EndOf(Duration period) const {
+  const bool drifts = world_->faults().Has(FaultKind::kClockRate);
+  return world_->now() + (drifts ? period - period * kMaxClockRatePpm / 1'000'000 : period);
 }
 
 void FaultPeriods::SetActive(bool active) {

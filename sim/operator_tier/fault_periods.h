@@ -33,6 +33,9 @@ class FaultPeriods {
 
   // A procedure causes this fault by itself.
   void Excuse(FaultKind kind);
+  bool HasStruck(FaultKind kind) const { return struck_.Has(kind); }
+  // Returns until when a period lasts at least that the masters begin to measure now.
+  Micros EndOf(Duration period) const;
   // Returns whether a fault can have disturbed something that began at this time.
   bool Excuses(Micros began) const { return began < excused_until_; }
   // Repeats `attempt` until it succeeds. Returns false once it has failed without an excuse.
@@ -48,6 +51,7 @@ class FaultPeriods {
   World* const world_;
   bool active_ = false;
   Micros period_ends_, excused_until_;
+  FaultSet struck_;
   std::string procedure_;
 };
 

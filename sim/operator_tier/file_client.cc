@@ -29,6 +29,20 @@ absl::StatusOr<std::string> ReadLastBlock(DataServer* server, const blocks::Loca
       [last](const blocks::Context& context) { return ReadLocated(context, last); }, kFileTimeout);
 }
 
+absl::StatusOr<std::string> ReadFromAnyServer(const Site& site, const blocks::LocatedFile& file,
+                                              uint64_t bytes) {
+  if (!file.last.has_value() || (file.last->servers.empty() && file.last->block.bytes == 0))
+    return "";
+  absl::StatusOr<std::string> read = absl::UnavailableError("its block has no location");
+  std::vector<DataServer*> servers;
+  for (const auto& info : file.last->servers) servers.push_back(site.servers.at(info->id));
+  for (DataServer* const server : servers) {
+    read = ReadLastBlock(server, file, bytes);
+    if (read.ok()) return read;
+  }
+  return absl::DataLossError(read.status().message());
+}
+
 }  // namespace
 
 void FileClient::Trace(const std::string& call) const {
@@ -36,19 +50,20 @@ void FileClient::Trace(const std::string& call) const {
 }
 
 absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
-  JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
-                       site_->masters->Do<ns::FileStatus>(ns::Create{
-                           .path = path, .client_name = name_, .block_size = kFileBlockBytes}));
+  const ns::Create create{
+      .path = path, .client_name = name_, .block_size = kFileBlockBytes, .key = key_};
+  JFS_ASSIGN_OR_RETURN(const ns::FileStatus status, site_->masters->Do<ns::FileStatus>(create));
   const auto added = site_->masters->Ask([&](auto& manager) {
     return MasterGroup::Plan(ns::AddBlock{path,
                                           name_,
                                           status.id,
                                           {},
                                           static_cast<uint32_t>(manager.servers().CountReady()),
-                                          manager.ChoosePipeline({}, status.id, {})});
+                                          manager.ChoosePipeline({}, status.id, placement_)});
   });
   Output out{.file = status.id};
   JFS_ASSIGN_OR_RETURN(out.block, MasterGroup::ValueOf<ns::Block>(added));
+  if (!placement_.favored.empty()) added->manager->NoteFavored(out.block.id, added->reply.server);
   SetPipeline(added->reply.server, &out);
   JFS_RETURN_IF_ERROR(Connect(*added->manager, blocks::WriteStage::kCreate, 0, &out));
   return out;
@@ -195,18 +210,20 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t b
     return absl::NotFoundError("there is no such file");
   }
   JFS_ASSIGN_OR_RETURN(const auto locations, MasterGroup::ValueOf<ns::BlockLocations>(answer));
-  blocks::LocatedFile file =
-      blocks::LocateFile(*answer->manager, 1, locations, answer->reply.server, {});
-  if (!file.last.has_value() || (file.last->servers.empty() && file.last->block.bytes == 0))
-    return "";
-  absl::StatusOr<std::string> read = absl::UnavailableError("its block has no location");
-  std::vector<DataServer*> servers;
-  for (const auto& info : file.last->servers) servers.push_back(site_->servers.at(info->id));
-  for (DataServer* const server : servers) {
-    read = ReadLastBlock(server, file, bytes);
-    if (read.ok()) return read;
-  }
-  return absl::DataLossError(read.status().message());
+  return ReadFromAnyServer(
+      *site_, blocks::LocateFile(*answer->manager, 1, locations, answer->reply.server, {}), bytes);
+}
+
+absl::StatusOr<std::string> FileClient::ReadOldBlock(ns::InodeId file,
+                                                     const ns::Block& block) const {
+  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, site_->masters->Ask([](auto&) {
+    return MasterGroup::Plan(ns::GetSafeMode{});
+  }));
+  const blocks::LocatedBlock located{block, 0,
+                                     answer.manager->MakeToken(1, file, block, /*open=*/false),
+                                     answer.manager->Locate(block, {})};
+  return ReadFromAnyServer(*site_, {.blocks = {}, .last = located, .last_complete = true},
+                           UINT64_MAX);
 }
 
 absl::Status FileClient::ReportLengths() const {

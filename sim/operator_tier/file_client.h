@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,10 @@ class FileClient {
   // `name` is that of its lease.
   FileClient(const Site* site, std::string name) : site_(site), name_(std::move(name)) {}
 
+  // For the files that it creates from now on.
+  void set_key(ns::NewEdek key) { key_ = std::move(key); }
+  void set_placement(blocks::BlockManager::Writer placement) { placement_ = std::move(placement); }
+
   // Appends bytes and syncs them. It opens or creates the file if necessary, and leaves it open.
   // After an error it no longer writes the file, which may have any prefix of the bytes.
   absl::Status Sync(const std::string& path, const std::string& bytes);
@@ -65,6 +70,8 @@ class FileClient {
   absl::Status AwaitSnapshotsStored() const;
   // Reads up to so many of the first bytes. NotFound if there is no such file.
   absl::StatusOr<std::string> Read(const std::string& path, uint64_t bytes = UINT64_MAX) const;
+  // Reads a block of a deleted file, as `nameraft undelete` does.
+  absl::StatusOr<std::string> ReadOldBlock(ns::InodeId file, const ns::Block& block) const;
   bool Writes(const std::string& path) const { return streams_.contains(path); }
   // Returns when the file's pipeline was last seen to work. REQUIRES: Writes(path).
   Micros LastAcknowledged(const std::string& path) const { return streams_.at(path).acknowledged; }
@@ -96,6 +103,8 @@ class FileClient {
 
   const Site* const site_;
   const std::string name_;
+  std::optional<ns::NewEdek> key_;
+  blocks::BlockManager::Writer placement_;
   std::map<std::string, Output> streams_;
 };
 

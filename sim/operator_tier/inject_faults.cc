@@ -2,6 +2,7 @@
 
 #include "core/base/concat.h"
 #include "sim/blocks/strike_data_server.h"
+#include "sim/cluster/master_faults.h"
 #include "sim/operator_tier/fault_periods.h"
 #include "sim/world/dice.h"
 
@@ -17,63 +18,62 @@ Duration DrawLength(Dice* dice) {
 }
 
 // The two others must carry on alone, so these faults excuse no more than a short one.
-void StrikeForLong(World* world, Deployment* masters) {
+void StrikeForLong(World* world, const MasterFaults& faults, Deployment* masters) {
   if (!masters->CanSpareMaster()) return;
   const uint64_t target = 1000 * (masters->number() + 1);
   Dice dice(world, DecisionKey::Of(6103, target, world->now().value));
   Process* const master =
-      dice.Percent(50) ? masters->leader() : masters->masters()[dice.Between(0, 2)].get();
+      dice.Percent(50) ? masters->leader() : masters->members()[dice.Between(0, 2)];
   const Duration length = dice.Between(60 * kSecond, 120 * kSecond);
   if (dice.Fault(FaultKind::kMasterAbsent, {1, 5}, target)) {
     world->Trace("!" + master->name(), Concat("is absent for ", length / kSecond, " s"));
     dice.Percent(70) ? master->PauseUntil(world->now() + length)
                      : masters->Crash(master->id(), length);
-  } else if (dice.Fault(FaultKind::kDiskLost, {1, 10}, target)) {
-    world->Trace("!" + master->name(), "loses its disks");
-    masters->Crash(master->id(), DrawLength(&dice));
-    master->LoseDisks(DisksLost::kBoth);
+    return;
   }
+  const MasterFaults::Damage damage = faults.Destroy(master, {1, 10});
+  if (!damage.destroyed) return;
+  masters->NoteDamage(master, damage.settling_time());
+  if (damage.crash_after == 0) return;
+  world->After(damage.crash_after, [masters, master, down = damage.down] {
+    if (master->running()) masters->Crash(master->id(), down);
+  });
 }
 
-void StrikeMaster(World* world, Deployment* masters, Process* master) {
-  using enum FaultKind;
-  const NodeId id = master->id();
-  const uint64_t target = 1000 * (masters->number() + 1) + id.value;
-  Dice dice(world, DecisionKey::Of(6100, target, world->now().value));
-  const Duration length = DrawLength(&dice);
-  const Micros until = world->now() + length;
-  const auto strikes = [&](FaultKind kind) {
-    if (!dice.Fault(kind, kRatePerSecond, target)) return false;
-    world->Trace("!" + master->name(), Concat(FaultName(kind), ", ", length / kMillisecond, " ms"));
-    return true;
-  };
-  if (strikes(kCrash)) return masters->Crash(id, length);
-  if (strikes(kPause)) master->PauseUntil(until);
-  if (strikes(kDiskSlow)) master->disk().SlowUntil(until, 50);
-  if (strikes(kDiskHang)) master->disk().HangUntil(until);
-
-  const NodeId peer(dice.Between(1, masters->masters().size()));
-  if (peer == id) return;
-  Network& network = masters->network();
-  if (strikes(kTransfer)) master->Take(node::TransferLeadership{peer});
-  if (strikes(kLeaderGone)) master->Take(raft::PeerGone{master->status().raft.leader});
-  if (strikes(kNetClog)) network.Clog(id, peer, until);
-  if (strikes(kNetHalfOpen)) network.HalfOpen(id, peer, until);
-  if (!strikes(kNetPartition)) return;
-  for (const auto& other : masters->masters()) {
-    if (other->id() == id) continue;
-    if (dice.Percent(80)) network.Block(id, other->id(), until);
-    if (dice.Percent(80)) network.Block(other->id(), id, until);
+void StrikeMaster(World* world, const MasterFaults& faults, Deployment* masters, Process* master) {
+  faults.StrikeProcess(master, masters->masters().size());
+  faults.StrikeLogDisk(master);
+  faults.StrikeState(master);
+  faults.TellLeaderGone(master, kRatePerSecond);
+  if (const int64_t step = faults.StrikeClocks(master); step != 0) {
+    world->After(faults.Length(FaultKind::kClockStep, master->id().value, kSecond,
+                               FaultPeriods::kLongestFault),
+                 [master, step] { master->clock().StepWall(-step); });
   }
 }
 
 }  // namespace
 
-void InjectFaults(World* world, Deployment* masters) {
-  StrikeForLong(world, masters);
+void InjectFaults(World* world, Probes* probes, Deployment* masters) {
+  const auto crash = [masters](NodeId node, Duration down) { masters->Crash(node, down); };
+  MasterFaults::Options options{.round = world->now().value / kSecond,
+                                .rate = kRatePerSecond,
+                                .first_target = 20'000 * (masters->number() + 1),
+                                .stretch = 2,
+                                .crash = crash};
+  const MasterFaults faults(world, probes, options);
+  // Few runs have a master to spare.
+  options.rate = {1, 5};
+  StrikeForLong(world, MasterFaults(world, probes, options), masters);
+  bool runs = false;
   for (const auto& master : masters->masters()) {
-    if (master->running()) StrikeMaster(world, masters, master.get());
+    runs = runs || master->running();
+    if (master->running()) StrikeMaster(world, faults, masters, master.get());
   }
+  if (!runs || masters->members().size() == 1) return;
+  faults.StrikeNetwork(
+      &masters->network(), masters->members(),
+      [masters](NodeId node, Micros until) { masters->CutOffClients(node, until); });
 }
 
 void InjectFaults(World* world, Rack* rack) {
@@ -83,6 +83,9 @@ void InjectFaults(World* world, Rack* rack) {
     for (int round = 0; round < 2 && server->RunsSince(world->now()); ++round)
       StrikeDataServer(server.get(), target, {&rack->admin(), FaultPeriods::kGoneTimeout, 25},
                        &dice);
+    if (server->RunsSince(world->now()) &&
+        dice.Fault(FaultKind::kNetPartition, kRatePerSecond, target))
+      server->CutOffMasters(DrawLength(&dice));
   }
 }
 

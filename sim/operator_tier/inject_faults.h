@@ -9,7 +9,7 @@ namespace jfs::sim {
 
 // Gives each machine its chance to crash, stall or be cut off. Call it every second. The faults of
 // single requests and messages come from the simulated stores and networks themselves.
-void InjectFaults(World* world, Deployment* masters);
+void InjectFaults(World* world, Probes* probes, Deployment* masters);
 void InjectFaults(World* world, Rack* rack);
 void InjectFaults(World* world, BlockStore* store);
 

@@ -46,7 +46,11 @@ constexpr struct {
                  {"captures", &MakeCaptureActor},
                  {"typos", &MakeTypoActor},
                  {"diffs", &MakeDiffActor},
-                 {"subtrees", &MakeSubtreeActor}};
+                 {"subtrees", &MakeSubtreeActor},
+                 {"zones", &MakeZoneActor},
+                 {"tokens", &MakeTokenActor},
+                 {"undelete", &MakeUndeleteActor},
+                 {"locality", &MakeLocalityActor}};
 
 class Operator {
  public:
@@ -145,6 +149,10 @@ class Operator {
   void FailOverToSecondSite();
   void ReconfigureDataServers();
   void RecoverAmidAppend();
+  void ReplaceMaster();
+  void MisconfigureMaster();
+  void MistypeSettings();
+  void ExcludeDataServer();
 
   World* const world_;
   Probes* const probes_;
@@ -158,7 +166,7 @@ class Operator {
   Deployment* production_ = nullptr;
   Rack* rack_ = nullptr;
   std::vector<Deployment*> replaced_;  // their disks are intact
-  Promises promises_{world_, &book_.store()};
+  Promises promises_{world_, &book_.store(), &users_.files()};
   Micros marker_posted_ = {};
   bool clock_stepped_ = false;
   std::string history_, last_procedure_;
@@ -200,7 +208,11 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"evict writers", true, &Operator::EvictWriters},
           {"fail over to a second site", mirror, &Operator::FailOverToSecondSite},
           {"reconfigure the data servers", true, &Operator::ReconfigureDataServers},
-          {"recover amid an append", mirror, &Operator::RecoverAmidAppend}};
+          {"recover amid an append", mirror, &Operator::RecoverAmidAppend},
+          {"replace a master", production_->masters().size() == 3, &Operator::ReplaceMaster},
+          {"misconfigure a master", mirror || !production_->grown(), &Operator::MisconfigureMaster},
+          {"mistype the settings", production_->masters().size() > 1, &Operator::MistypeSettings},
+          {"exclude a data server", true, &Operator::ExcludeDataServer}};
 }
 
 void Operator::Run() {
@@ -209,7 +221,7 @@ void Operator::Run() {
   mirror_ = book_.AddMirror();
   production_ = book_.Install(mirror_);
   rack_ = book_.AddRack(production_);
-  promises_.set_rack(rack_);
+  promises_.Watch(rack_);
   users_.ConnectTo(rack_->site());
   users_.Put(kHeirloom);
   Director& director = world_->director();
@@ -222,8 +234,12 @@ void Operator::Run() {
       Replay(step);
     }
   } else {
+    // Only this gives the data servers a cache.
+    constexpr uint64_t kReconfigure = 31;
+    const uint64_t steps = dice_.Between(2, 10);
+    if (dice_.Percent(25)) Perform(kReconfigure, 0);
     RunActors(0);
-    for (uint64_t step = 1, steps = dice_.Between(2, 10); step <= steps; ++step) {
+    for (uint64_t step = 1; step <= steps; ++step) {
       Step(step);
       RunActors(step);
     }
@@ -306,11 +322,11 @@ void Operator::RunActor(uint64_t feature, uint64_t number) {
 void Operator::WorkAndNoteMoment() {
   promises_.Check();
   users_.Work();
-  const Micros worked = world_->now();
+  const Micros until = faults_.EndOf(Runbook::kRetention);
   book_.AwaitSynced(production_);
   if (kind_ != Kind::kBucket) return;
   promises_.all().push_back({.files = users_.files(),
-                             .until = worked + Runbook::kRetention,
+                             .until = until,
                              .mirror = mirror_,
                              .position = production_->state().position(),
                              .time = Deployment::TrueTime(*world_) + 500});
@@ -410,7 +426,10 @@ void Operator::ClaimAndBackfill() {
 }
 
 Deployment* Operator::LoadMoment(const WayBack& moment, bool clone) {
-  if (dice_.Percent(50)) {
+  // Slots have the time of the masters' clocks.
+  const bool clocks_agree =
+      !faults_.HasStruck(FaultKind::kClockRate) && !faults_.HasStruck(FaultKind::kClockStep);
+  if (dice_.Percent(50) && clocks_agree) {
     history_ += " by time";
     if (Deployment* const loaded = book_.Load(mirror_, {.time = moment.time}, clone)) return loaded;
     if (!clock_stepped_) Violate("procedure", "a retained time is refused");
@@ -482,7 +501,7 @@ void Operator::ReplaceDataServers() {
 }
 
 void Operator::BackUp() {
-  const Micros until = world_->now() + Runbook::kBackupHold;
+  const Micros until = faults_.EndOf(Runbook::kBackupHold);
   promises_.all().push_back({users_.files(), until, book_.BackUp(production_)});
   // Holds that end sooner must not take this one with them when they are merged.
   for (uint64_t left = slips_.Between(0, 9); left > 0; --left)
@@ -585,6 +604,9 @@ void Operator::GoBack() {
   LoseMasters();
   RecoverTo(moment);
   users_.GoBackTo(moment.files, /*keeps_synced=*/true);
+  // Data servers that reach no master cannot know.
+  if (survivor.Writes(path) && faults_.HasStruck(FaultKind::kNetPartition))
+    faults_.SleepUndisturbed(kCleanupTime);
   if (survivor.Writes(path) && survivor.Sync(path, "after").ok())
     Violate("open-files", "a sync is acknowledged for a file that does not exist");
 }
@@ -714,12 +736,11 @@ void Operator::StepClock() {
 }
 
 void Operator::MistypeRetention() {
-  Process& master = *production_->masters()[production_->AwaitLeader().id().value % 3];
+  Process& master = *production_->members()[production_->AwaitLeader().id().value % 3];
   node::MirrorConfig mistyped = mirror_->config;
   mistyped.upload_limits.bucket.retention = 0;
-  master.Kill();
   master.Configure(mistyped);
-  production_->Start();
+  production_->Crash(master.id(), kMillisecond);
   faults_.Await("-transferLeadership", [&] {
     Process* const leader = production_->leader();
     if (leader != nullptr) leader->Take(node::TransferLeadership{master.id()});
@@ -745,6 +766,7 @@ void Operator::AddMasters() {
 
 // All masters start from volume snapshots, and clients write before anybody notices.
 void Operator::RollDisksBack() {
+  production_->AwaitRepaired();
   production_->CutPower();
   std::vector<std::pair<VirtualDisk::Files, kv::MemoryStore::Map>> snapshots;
   for (const auto& master : production_->masters()) {
@@ -756,6 +778,7 @@ void Operator::RollDisksBack() {
   // Without a mirror the snapshots are all that is left, and nothing holds their data.
   if (kind_ != Kind::kNone) WorkAndNoteMoment();
   Sleep(kCleanupTime);
+  production_->AwaitRepaired();
   production_->CutPower();
   // Then only the store is a witness.
   if (kind_ == Kind::kNone && dice_.Percent(50)) rack_->CutPower(kCleanupTime);
@@ -944,6 +967,114 @@ void Operator::RecoverAmidAppend() {
   const bool kept = read.value_or("").ends_with(more) || rack_->Has(more, /*anywhere=*/true);
   if (synced && !kept && !staging.MayBeLost())
     Violate("open-files", "a synced append is neither in its file nor in lost+found");
+}
+
+// Clients and data servers have only the old addresses in their configuration.
+void Operator::ReplaceMaster() {
+  const auto configuration = [this] {
+    return production_->AwaitLeader().status().raft.membership.configuration;
+  };
+  const auto request_until = [&](const raft::ChangeRequest& request,
+                                 absl::FunctionRef<bool()> done) {
+    faults_.Await("nameraft master replace", [&] {
+      production_->AwaitLeader().Take(node::ChangeMasters{node::CallHandle(), request});
+      return done();
+    });
+  };
+  const NodeId old(dice_.Between(1, 3));
+  const bool aborts = Slips(" with a machine that never starts");
+  const NodeId added = production_->AddMachine();
+  if (!aborts) production_->StartIfDown(added);
+  raft::ChangeRequest request{
+      .revision = configuration().revision, .add = {Cluster::AddressOf(added)}, .remove = {old}};
+  for (const uint64_t node : {1, 2, 3})
+    request.initial_addresses.push_back(Cluster::AddressOf(NodeId(node)));
+  request_until(request, [&] { return configuration().revision != request.revision; });
+  // The old master may be the leader.
+  faults_.Excuse(FaultKind::kChangeMasters);
+  users_.Work();
+  if (aborts) request = {.revision = configuration().revision, .abort = true};
+  request_until(request, [&] { return !configuration().changing(); });
+  Sleep(dice_.Between(0, 2 * kCleanupTime));
+  production_->Retire(aborts ? added : old);
+}
+
+// With any of these files, a master could serve on its own, or end the mirror.
+void Operator::MisconfigureMaster() {
+  production_->AwaitRepaired();
+  const Process& master = *production_->members().front();
+  node::Config wrong = master.config();
+  const uint64_t mistake =
+      dice_.Between(production_->grown() ? 1 : 0, kind_ == Kind::kNone ? 0 : 2);
+  if (mistake == 0) {
+    const bool alone = wrong.raft.initial_members.size() == 1;
+    wrong.raft.initial_members = {NodeId(1), NodeId(2), NodeId(3)};
+    wrong.raft.initial_members.resize(alone ? 3 : 1);
+  }
+  if (mistake > 0) wrong.mirror.upload = false;
+  if (mistake > 1) wrong.mirror.recovery = true;
+  production_->ExpectRefusal(master.id(), wrong);
+  Restart();
+}
+
+// One master's file must not weaken what protects data.
+void Operator::MistypeSettings() {
+  const ns::Settings right = {{ns::kGcDelaySetting, 1'000},
+                              {ns::kGoneSetting, FaultPeriods::kGoneTimeout / kMillisecond},
+                              {ns::kTrashSetting, 60'000},
+                              {ns::kSecuredSetting, 1}};
+  const auto in_force = [&] {
+    const ns::Namespace& state = production_->state();
+    return std::ranges::all_of(
+        right, [&](const auto& one) { return state.setting(one.first) == one.second; });
+  };
+  production_->SetSettings(right);
+  Restart();
+  faults_.Await("the agreement on the settings", in_force);
+  Process& master = *production_->members()[dice_.Between(0, 2)];
+  node::Config wrong = master.config();
+  for (auto& [name, value] : wrong.settings) value /= 2;
+  master.Configure(wrong);
+  production_->Crash(master.id(), kMillisecond);
+  for (int seconds = 0; seconds < 15; ++seconds, Sleep(kSecond)) {
+    production_->AwaitLeader().Take(node::TransferLeadership{master.id()});
+    if (!in_force()) Violate("procedure", "one master's file weakens a setting of the cluster");
+  }
+  production_->SetSettings(right);
+  Restart();
+}
+
+// A server in dfs.hosts.exclude must be drained, and stay so when it restarts.
+void Operator::ExcludeDataServer() {
+  users_.ConnectTo(rack_->site());
+  DataServer& server = *rack_->servers()[dice_.Between(0, 1)];
+  const auto await_state = [&](const char* what, blocks::AdminState wanted) {
+    faults_.Await(what, [&] {
+      const std::optional<blocks::DataServerInfo> self = server.DescribeIfCalm();
+      if (!self.has_value()) return false;
+      if (!self->obstacle.empty()) world_->Trace("!op", self->obstacle);
+      // It names a file whose lease the operator is to recover.
+      if (const size_t path = self->obstacle.find("/.reserved/");
+          self->obstacle.find("recoverLease") != std::string::npos) {
+        (void)production_->Do(ns::RecoverLease{
+            self->obstacle.substr(path, self->obstacle.find(':', path) - path), "operator"});
+      }
+      return self->ready && self->admin_state == wanted;
+    });
+  };
+  production_->Exclude({server.address()});
+  await_state("the drain of an excluded server", blocks::AdminState::kDrained);
+  if (dice_.Percent(50)) server.Crash(DataServer::Loss::kUnsynced, kSecond);
+  book_.AwaitReady(production_);
+  FileClient writer(&rack_->site(), "beside an excluded server");
+  const Micros began = world_->now();
+  const std::string path = Concat("/excluded-", began.value);
+  OpenFile(&writer, path);
+  if (std::ranges::count(writer.StagingOf(path).servers, &server) > 0 && !faults_.Excuses(began))
+    Violate("pipeline", "an excluded server gets a new replica");
+  production_->Exclude({});
+  await_state("the return of an excluded server", blocks::AdminState::kInService);
+  book_.AwaitReady(production_);
 }
 
 }  // namespace

@@ -28,8 +28,38 @@ std::optional<std::pair<size_t, size_t>> FindPart(std::string_view block, std::s
 
 }  // namespace
 
-Promises::Promises(const World* world, BlockStore* store) : world_(world), store_(store) {
+Promises::Promises(const World* world, BlockStore* store, const FileRecords* live)
+    : world_(world), store_(store), live_(live) {
   store->WatchDeletions([this](const std::string& object) { Check(&object); });
+}
+
+void Promises::Watch(Rack* rack) {
+  rack_ = rack;
+  rack->WatchRemovals([this](const DataServer& server, ns::BlockId, const std::string& replica) {
+    CheckRemoval(server, replica, *live_);
+    for (const WayBack& way : ways_) {
+      if (!way.backup.has_value() && world_->now() < way.until)
+        CheckRemoval(server, replica, way.files);
+    }
+  });
+}
+
+// Each server of a pipeline must keep its own copy, since the others may yet be lost.
+void Promises::CheckRemoval(const DataServer& server, const std::string& replica,
+                            const FileRecords& files) const {
+  constexpr size_t kTailBytes = 16;
+  for (const auto& [path, file] : files) {
+    const Staging& staging = file.staging;
+    if (file.synced.size() < file.Stored().size() + kTailBytes || staging.given_up ||
+        std::ranges::count(staging.servers, &server) == 0 || server.LostDataSince(staging.since))
+      continue;
+    const std::string tail = file.synced.substr(file.synced.size() - kTailBytes);
+    if (replica.find(tail) == std::string::npos || server.Has(tail) ||
+        CountStored(file.synced) == file.synced.size())
+      continue;
+    Violate("promise",
+            Concat(server.id(), " removes synced bytes of ", path, " that are not stored"));
+  }
 }
 
 void Promises::ForgetMoments() {
@@ -63,11 +93,8 @@ void Promises::CheckQuarantined(const std::string& path, const FileRecord& file)
   // After a power cut, the last chunk may be in a journal.
   const std::string last_chunk =
       file.synced.substr((file.synced.size() - 1) / blocks::kChunkBytes * blocks::kChunkBytes);
-  const auto has_it = [&](const auto& one) {
-    return one.second.find(last_chunk) != std::string::npos;
-  };
   for (const DataServer* const server : file.staging.servers) {
-    if (!server->LostDataSince(file.staging.since) && std::ranges::none_of(server->Files(), has_it))
+    if (!server->LostDataSince(file.staging.since) && !server->Has(last_chunk))
       Violate("lost-and-found", Concat("a late server has dropped synced bytes of ", path));
   }
 }

@@ -20,17 +20,18 @@ struct WayBack {
   WallMillis time = {};
 };
 
-// The record of which bytes are owed to backups and retained moments, and until when. Most of these
-// promises are never used, so it looks for their bytes directly, and at each deletion of an object.
-// It takes nothing from the masters.
+// The record of which bytes are owed to users, backups and retained moments, and until when. Most
+// of these promises are never used, so it looks for their bytes directly, and at each deletion of
+// an object or a replica. It takes nothing from the masters.
 class Promises {
  public:
-  Promises(const World* world, BlockStore* store);
+  // `live` are the files of production's users.
+  Promises(const World* world, BlockStore* store, const FileRecords* live);
   Promises(const Promises&) = delete;
   Promises& operator=(const Promises&) = delete;
 
   // The bytes of open files may be on these data servers instead. Call it before the first promise.
-  void set_rack(const Rack* rack) { rack_ = rack; }
+  void Watch(Rack* rack);
   std::vector<WayBack>& all() { return ways_; }
   const std::vector<WayBack>& all() const { return ways_; }
   // The mirror is replaced.
@@ -46,9 +47,12 @@ class Promises {
 
  private:
   bool IsStoredOrStaged(const std::string& bytes) const;
+  void CheckRemoval(const DataServer& server, const std::string& replica,
+                    const FileRecords& files) const;
 
   const World* const world_;
   const BlockStore* const store_;
+  const FileRecords* const live_;
   const Rack* rack_ = nullptr;
   std::vector<WayBack> ways_;
 };

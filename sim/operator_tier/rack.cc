@@ -97,27 +97,24 @@ std::vector<net::HostPort> Rack::addresses() const {
   return all;
 }
 
-absl::StatusOr<MasterGroup::Answer> Rack::Ask(net::MasterSelector* selector,
+absl::StatusOr<MasterGroup::Answer> Rack::Ask(net::MasterSelector* selector, net::MasterList* list,
                                               MasterGroup::Planner plan, Duration timeout) {
-  const ClientCall call{plan, masters_->NextCallId(), timeout, /*declares_retries=*/false};
+  const ClientCall call{.plan = plan,
+                        .id = masters_->NextCallId(),
+                        .timeout = timeout,
+                        .declares_retries = false,
+                        .list = list};
   return CallMasters(site_.world, selector, call, [&](const net::HostPort& address, bool retry) {
     Deployment* const cluster = ClusterAt(address);
     return cluster != nullptr ? cluster->Dial(address, call, retry) : CallAttempt();
   });
 }
 
-std::set<net::HostPort> Rack::Heartbeat(const blocks::DataServerInfo& server) {
-  std::set<net::HostPort> leaders;
-  for (const char* const site : {kFormerSite, kOwnSite}) {
-    Deployment* const cluster = ClusterAt({site});
-    if (cluster == nullptr) continue;
-    cluster->Heartbeat(server);
-    for (const auto& master : cluster->masters()) {
-      if (master->running() && !master->paused() && master->status().serving)
-        leaders.insert({site, static_cast<uint16_t>(master->id().value)});
-    }
-  }
-  return leaders;
+std::optional<HeartbeatResponse> Rack::Heartbeat(const net::HostPort& address,
+                                                 const blocks::DataServerInfo& server,
+                                                 const blocks::CacheReport& cached) {
+  Deployment* const cluster = ClusterAt(address);
+  return cluster != nullptr ? cluster->TakeHeartbeat(address, server, cached) : std::nullopt;
 }
 
 }  // namespace jfs::sim

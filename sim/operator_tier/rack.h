@@ -3,8 +3,9 @@
 
 #include <cstdint>
 #include <memory>
-#include <set>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/blocks/data_server.h"
@@ -34,6 +35,8 @@ class Rack final : private MasterNetwork {
   // mounted. Throws a Violation if they take it for theirs.
   void StartWithoutStore(Duration time);
   void Halt();
+  // See Site::on_removal.
+  void WatchRemovals(decltype(Site::on_removal) watcher) { site_.on_removal = std::move(watcher); }
 
   uint64_t number() const { return number_; }
   const std::vector<std::unique_ptr<DataServer>>& servers() const { return servers_; }
@@ -47,9 +50,11 @@ class Rack final : private MasterNetwork {
   Deployment* ClusterAt(const net::HostPort& address) const;
 
   std::vector<net::HostPort> addresses() const override;
-  absl::StatusOr<MasterGroup::Answer> Ask(net::MasterSelector* selector, MasterGroup::Planner plan,
-                                          Duration timeout) override;
-  std::set<net::HostPort> Heartbeat(const blocks::DataServerInfo& server) override;
+  absl::StatusOr<MasterGroup::Answer> Ask(net::MasterSelector* selector, net::MasterList* list,
+                                          MasterGroup::Planner plan, Duration timeout) override;
+  std::optional<HeartbeatResponse> Heartbeat(const net::HostPort& address,
+                                             const blocks::DataServerInfo& server,
+                                             const blocks::CacheReport& cached) override;
 
   Deployment* masters_ = nullptr;
   Deployment* former_ = nullptr;

@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/block_manager/volume_health.h"
 #include "core/node/startup/offline_recovery.h"
 #include "core/ns/recovery/fsck.h"
 #include "core/ns/recovery/upgrade.h"
@@ -88,8 +89,9 @@ Runbook::Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice*
 
 void Runbook::InjectFaultsEverySecond() {
   world_->After(kSecond, [this] { InjectFaultsEverySecond(); });
+  for (Deployment& masters : deployments_) masters.CheckRepaired();
   if (!faults_->active()) return;
-  for (Deployment& masters : deployments_) InjectFaults(world_, &masters);
+  for (Deployment& masters : deployments_) InjectFaults(world_, probes_, &masters);
   for (Rack& rack : racks_) InjectFaults(world_, &rack);
   InjectFaults(world_, &store_);
 }
@@ -124,6 +126,7 @@ Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
 }
 
 Deployment* Runbook::CopyMasters(const Deployment& original) {
+  original.AwaitRepaired();
   Deployment& copy = deployments_.emplace_back(world_, probes_, faults_, deployments_.size(),
                                                original.masters().size(), bugs_);
   for (const auto& master : original.masters()) {
@@ -236,12 +239,11 @@ kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
   RunCommand(masters, ns::HoldObjects{dice_->Between(1, UINT32_MAX), 0, kBackupHold / kMillisecond},
              "-backup");
   kv::MemoryStore::Map rows = masters->rows();
+  const uint32_t volume = masters->state().volumes().front().number;
   faults_->Await("the hold in the store", [&, held = masters->state().position()] {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
     return answer.ok() &&
-           std::ranges::any_of(answer->manager->servers().live(), [&](const auto& server) {
-             return !server.volumes.empty() && server.volumes.front().marker_position >= held;
-           });
+           HealthOfVolume(answer->manager->servers(), volume).marker_position >= held;
   });
   return rows;
 }
@@ -269,7 +271,8 @@ Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror)
 }
 
 void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
-  Process* const survivor = &masters->AwaitLeader();
+  masters->AwaitRepaired();
+  Process* const survivor = masters->leader();
   masters->CutPower();
   for (const auto& master : masters->masters()) {
     if (master.get() != survivor) master->LoseDisks(DisksLost::kBoth);

@@ -202,8 +202,9 @@ void Users::RecoverPipelines() {
 }
 
 void Users::Delete(const std::string& path) {
+  // Its bytes may go before the response comes.
+  const auto forgotten = files_.extract(path);
   ExpectDone(client_->Delete(path), "delete", path);
-  files_.erase(path);
 }
 
 FileRecords Users::ResumeAll() {

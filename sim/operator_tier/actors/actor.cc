@@ -33,6 +33,17 @@ std::set<std::string> Production::List(const std::string& directory) const {
   }
 }
 
+void Production::Put(FileClient* client, const std::string& path, const std::string& bytes) const {
+  const auto attempt = [&] {
+    return client->Delete(path).ok() && client->Sync(path, bytes).ok() && client->Close(path).ok();
+  };
+  if (!faults.Retry(attempt)) Violate("files", "cannot write " + path);
+}
+
+std::shared_ptr<blocks::BlockManager> Production::Manager() const {
+  return masters.ManagerOf(masters.AwaitLeader().id());
+}
+
 void Production::MakeSnapshottable(const std::string& directory) const {
   Require(ns::Mkdirs{directory});
   Require(ns::AllowSnapshots{directory});

@@ -8,6 +8,7 @@
 #include "sim/blocks/data_server.h"
 #include "sim/operator_tier/deployment.h"
 #include "sim/operator_tier/fault_periods.h"
+#include "sim/operator_tier/file_client.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -25,6 +26,9 @@ struct Production {
   ns::Value Require(const MasterGroup::Plan& call) const;
   // Returns the names in a directory, or none if it does not exist.
   std::set<std::string> List(const std::string& directory) const;
+  // Writes a new file, and closes it.
+  void Put(FileClient* client, const std::string& path, const std::string& bytes) const;
+  std::shared_ptr<blocks::BlockManager> Manager() const;  // of the leader
   void MakeSnapshottable(const std::string& directory) const;
   // REQUIRES: the directory has exactly one.
   ns::SnapshotList::One DescribeSnapshot(const std::string& directory) const;
@@ -46,7 +50,7 @@ inline constexpr char kActorHome[] = "/user/ann";
 
 // Keeps a snapshot schedule, which must go on taking snapshots, but not with each clock step.
 std::unique_ptr<Actor> MakeScheduleActor();
-// Moves any directory of kActorHome to the trash, which must then be emptied.
+// Moves any directory of kActorHome to the trash, which must be emptied, but not early.
 std::unique_ptr<Actor> MakeTrashActor();
 // Resumes inotify at earlier positions, and must get a gap if changes were undone.
 std::unique_ptr<Actor> MakeWatchActor();
@@ -67,6 +71,15 @@ std::unique_ptr<Actor> MakeTypoActor();
 std::unique_ptr<Actor> MakeDiffActor();
 // Takes a permission away while a recursive delete is being checked, which must then fail.
 std::unique_ptr<Actor> MakeSubtreeActor();
+// Writes files in a zone, which must keep their data keys through re-encryptions. It leaves some of
+// those unfinished.
+std::unique_ptr<Actor> MakeZoneActor();
+// Gets and cancels delegation tokens. No way back may make a cancelled one valid.
+std::unique_ptr<Actor> MakeTokenActor();
+// Deletes a file, whose bytes must be found through the mirror for the whole retention.
+std::unique_ptr<Actor> MakeUndeleteActor();
+// Favors a data server, which must get the block. Schedulers must learn where it is cached.
+std::unique_ptr<Actor> MakeLocalityActor();
 
 }  // namespace jfs::sim
 

@@ -4,7 +4,6 @@
 #include "core/base/concat.h"
 #include "sim/operator_tier/actors/actor.h"
 #include "sim/operator_tier/file_client.h"
-#include "sim/oracle/violation.h"
 
 namespace jfs::sim {
 namespace {
@@ -48,10 +47,7 @@ class CycleActor final : public Actor {
     for (uint64_t i = 0; i < blocks; ++i) {
       const std::string path =
           i == 0 ? join.target : join.sources.emplace_back(Concat(join.target, i));
-      const bool written = cluster.faults.Retry([&] {
-        return writer.Delete(path).ok() && writer.Sync(path, path).ok() && writer.Close(path).ok();
-      });
-      if (!written) Violate("files", "cannot write " + path);
+      cluster.Put(&writer, path, path);
     }
     cluster.Require(join);
   }

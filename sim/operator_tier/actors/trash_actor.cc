@@ -11,6 +11,9 @@ namespace {
 class TrashActor final : public Actor {
  public:
   void Act(const Production& cluster, Dice* dice) override {
+    if (dice->Percent(20)) cluster.MakeSnapshottable(kSharedRoot);
+    const bool shared = cluster.List("/").contains(kSharedRoot + 1);
+    trash_ = shared ? Concat(kSharedRoot, "/.Trash/ann") : Concat(kActorHome, "/.Trash");
     cluster.Require(ns::Mkdirs{Concat(kActorHome, "/junk")});
     for (const std::string& name : cluster.List(kActorHome)) {
       if (name != ".Trash" && dice->Percent(60)) MoveToTrash(cluster, name);
@@ -19,6 +22,10 @@ class TrashActor final : public Actor {
   }
 
  private:
+  // A snapshottable directory has one trash for all users.
+  static constexpr char kSharedRoot[] = "/project";
+  static constexpr Duration kKeep = 10 * kSecond;
+
   static absl::Time ReadClock(const Production& cluster) {
     return absl::FromUnixMillis(
         static_cast<int64_t>(Deployment::TrueTime(*cluster.site.world).value));
@@ -31,13 +38,19 @@ class TrashActor final : public Actor {
     cluster.Require(ns::Mkdirs{trash_ + "/Current"});
     cluster.faults.Await("a move to the trash", [&] {
       cluster.DeleteSnapshots(move.source);
+      // It cannot go into another snapshottable directory.
+      if (trash_.starts_with(kSharedRoot)) cluster.Call(ns::AllowSnapshots{move.source, false});
+      last_moved_ = cluster.site.world->now();
       return cluster.Call(move).code == ns::Code::kOk;
     });
   }
 
   void AwaitEmptied(const Production& cluster) const {
-    trash::TrashEmptier emptier({.keep = absl::Seconds(10), .round_interval = absl::Seconds(5)},
+    trash::TrashEmptier emptier({.keep = absl::Microseconds(kKeep),
+                                 .round_interval = absl::Seconds(5),
+                                 .snapshot_trash = true},
                                 ReadClock(cluster));
+    const bool has_news = !cluster.List(trash_ + "/Current").empty();
     for (int seconds = 0; !cluster.List(trash_).empty(); ++seconds) {
       if (seconds > 60) Violate("progress", "the trash is not emptied");
       for (auto call = emptier.Tick(ReadClock(cluster), {1}); call.has_value();) {
@@ -48,9 +61,12 @@ class TrashActor final : public Actor {
       }
       cluster.faults.SleepUndisturbed(kSecond);
     }
+    if (has_news && cluster.site.world->now() < last_moved_ + kKeep)
+      Violate("trash", "the trash is emptied too early");
   }
 
-  const std::string trash_ = Concat(kActorHome, "/.Trash");
+  std::string trash_;  // of this turn
+  Micros last_moved_;
   uint64_t moved_ = 0;
 };
 

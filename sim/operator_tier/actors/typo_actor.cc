@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <string>
 
 #include "core/base/concat.h"
@@ -22,10 +23,11 @@ class TypoActor final : public Actor {
 
     if (cluster.List("/").contains("wrong-port"))
       Violate("files", "a call on the port of no namespace takes effect");
-    // This tier removes no masters.
     const raft::Configuration now =
         cluster.masters.AwaitLeader().status().raft.membership.configuration;
-    bool changed = !now.removed.empty();
+    bool changed = std::ranges::any_of(now.removed, [&](const raft::Server& server) {
+      return server.node != cluster.masters.retired();
+    });
     for (const raft::Server& server : now.servers) {
       changed |= server.transition == raft::Transition::kLeaves ||
                  server.address != Cluster::AddressOf(server.node);
