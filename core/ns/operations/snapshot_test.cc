@@ -78,7 +78,7 @@ TEST_F(SnapshotTest, NewestStoredCaptureOutlivesItsFile) {
   const auto newest = [&] { return Get<Captures>(FindCapture{block_.id, 0}).captures; };
   EXPECT_TRUE(newest().empty());
   Do(Delete{"/d/f"});
-  Do(StoreCapture{block_.id, 1, Upload(100)});
+  Do(StoreCapture{.block = block_.id, .snapshot = 1, .object = Upload(100)});
   EXPECT_EQ(newest().at(0).stored_bytes, 100u);
   Drop("a");
   EXPECT_TRUE(newest().empty());
