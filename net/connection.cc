@@ -16,7 +16,8 @@
 namespace jfs::net {
 namespace {
 
-// Small writes are collected into chunks of about this size.
+// Small writes are collected into chunks of this size. Large ones are cut into such chunks, so that
+// the memory of a slow reader is what output_bytes() counts.
 constexpr size_t kGatherBytes = 64 << 10;
 // Up to this size, copying is cheaper than another iovec.
 constexpr size_t kCopyBytes = 4 << 10;
@@ -49,11 +50,14 @@ absl::Status Connection::Start() {
 
 void Connection::Send(std::string_view bytes) {
   if (!open() || close_after_flush_ || bytes.empty()) return;
-  if (output_.empty() || !output_.back().shared.empty() ||
-      output_.back().own.size() + bytes.size() > kGatherBytes) {
-    output_.emplace_back();
+  for (size_t at = 0; at < bytes.size(); at += kGatherBytes) {
+    const std::string_view piece = bytes.substr(at, kGatherBytes);
+    if (output_.empty() || !output_.back().shared.empty() ||
+        output_.back().own.size() + piece.size() > kGatherBytes) {
+      output_.emplace_back();
+    }
+    output_.back().own.append(piece);
   }
-  output_.back().own.append(bytes);
   Queued(bytes.size());
 }
 

@@ -14,11 +14,14 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "gtest/gtest.h"
 
 #include "core/base/check.h"
+#include "net/connection.h"
 #include "net/event_loop.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "net/hdfs/rpc/ipc_client.h"
@@ -127,9 +130,9 @@ struct Handler : CallHandler {
 };
 
 #if __GLIBC_PREREQ(2, 33)
-size_t HeapBytes() { return mallinfo2().uordblks; }
+size_t HeapBytes() { return mallinfo2().uordblks + mallinfo2().hblkhd; }
 #else
-size_t HeapBytes() { return static_cast<unsigned>(mallinfo().uordblks); }
+size_t HeapBytes() { return static_cast<unsigned>(mallinfo().uordblks + mallinfo().hblkhd); }
 #endif
 
 TEST(IdleConnections, TenThousand) {
@@ -200,6 +203,27 @@ TEST(IdleConnections, TenThousand) {
   EXPECT_TRUE(results[0].ok()) << results[0].status;
   ASSERT_TRUE(until([&] { return clients.Done(); }));
   EXPECT_TRUE(until([&] { return server.stats().connections <= 1; }));
+}
+
+// The limit on unsent responses counts only what the kernel has not taken yet.
+TEST(IdleConnections, HoldOnlyWhatTheyHaveNotSent) {
+  struct Owner : net::Connection::Owner {
+    void OnBytes(net::Connection&, std::string_view) override {}
+    void OnClosed(net::Connection&, const absl::Status&) override {}
+  } owner;
+  int sockets[2];
+  ASSERT_EQ(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, sockets), 0);
+  const os::UniqueFd reader(sockets[1]);
+  auto loop = std::move(*net::EventLoop::Create());
+  net::Connection connection(loop.get(), os::UniqueFd(sockets[0]), false, "peer", &owner);
+  ASSERT_EQ(connection.Start(), absl::OkStatus());
+
+  std::string bytes(8 << 20, 'x');
+  const size_t before = HeapBytes();
+  connection.Send(bytes);
+  for (; connection.output_bytes() > 1 << 20; loop->RunOnce(0))
+    std::ignore = read(reader.get(), bytes.data(), 64 << 10);
+  EXPECT_LT(HeapBytes(), before + (2 << 20));
 }
 
 }  // namespace
