@@ -313,14 +313,17 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
 
 absl::Status Drainer::StoreOpenBlock(const MasterState& master_state, const ns::BlockState& known,
                                      ReplicaMap::Claim* claim) {
-  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim->Look());
+  constexpr char kAdvice[] = ": run hdfs debug recoverLease, or wait for the lease to expire";
+  const absl::StatusOr<std::optional<Replica>> found = claim->Look();
+  if (absl::IsDataLoss(found.status()))
+    return absl::DataLossError(Concat(found.status().message(), kAdvice));
+  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, found);
   const OpenBlock& block = replica->block;
   if (block.bytes < known.stored_bytes() && !block.corrupt) return absl::OkStatus();
   if (known.recovering) return Obstacle(IsWithin(kPollsToSettle), "its block is being recovered");
   // Other servers may have acknowledged bytes that this one has lost.
   if (replica->restarted || block.corrupt || !master_state.Owns(block.generation_stamp)) {
-    return absl::FailedPreconditionError(
-        "its writer is gone: run hdfs debug recoverLease, or wait for the lease to expire");
+    return absl::FailedPreconditionError(Concat("its writer is gone", kAdvice));
   }
   JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context_, claim));
   const ns::StoreBlock call{block.file_id, block.id, block.generation_stamp, object};
