@@ -35,6 +35,7 @@ void CallDrill::OnCall(const kv::MemoryStore::Map& rows, WallMillis now, const n
   std::erase_if(own, [](const auto& row) {
     return ns::KindOf(row.first) == nullptr && !ns::IsIndexKey(row.first);
   });
+  if (own.empty()) return;  // with the backend `ots`, the first rows wait for the journal
   const kv::MemoryStore store(std::move(own));
   const std::vector<std::string> findings = ns::Fsck(store).value();
   if (!findings.empty()) Violate("fsck", findings.front());

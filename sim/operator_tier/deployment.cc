@@ -14,7 +14,7 @@
 namespace jfs::sim {
 
 Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
-                       uint64_t masters, PlantedBugs bugs)
+                       uint64_t masters, PlantedBugs bugs, bool journal)
     : world_(world),
       probes_(probes),
       faults_(faults),
@@ -27,6 +27,7 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   options_.generation = options_.disk.generation = number;
   node::Config& config = options_.config;
   config.bugs = bugs;
+  if (journal) config.journal = {.lease = 3 * kSecond, .look_interval = kSecond / 2};
   config.raft.heartbeat_interval = 250 * kMillisecond;
   config.log.block_bytes = options_.disk.block_bytes;
   config.flush_after_log_bytes = config.log.segment_bytes = 64 << 10;

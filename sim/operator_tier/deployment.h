@@ -33,9 +33,10 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   static constexpr uint64_t kRetryCacheShare = 4 << 10;  // bytes for each user
   static constexpr uint32_t kSubtreeRowsPerStep = 3;
 
-  // `number` is unique in the run. The masters do not run yet.
+  // `number` is unique in the run. The masters do not run yet. With `journal`, they have the
+  // backend `ots`.
   Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
-             uint64_t masters, PlantedBugs bugs);
+             uint64_t masters, PlantedBugs bugs, bool journal = false);
 
   // Returns the true time, which all clocks show until they are stepped.
   static WallMillis TrueTime(const World& world);
@@ -62,6 +63,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   void SetSettings(const ns::Settings& settings);
   // For the masters that run or start from now on. The data servers with these names stay drained.
   void Exclude(std::set<std::string, std::less<>> names);
+  bool has_journal() const { return options_.config.journal.has_value(); }
   bool grown() const { return masters_.size() > options_.config.raft.initial_members.size(); }
   // While the link is down, no request reaches the mirror.
   void SetMirrorLink(bool up) { mirror_link_ = up; }

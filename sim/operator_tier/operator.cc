@@ -59,9 +59,7 @@ class Operator {
         probes_(probes),
         dice_(world, DecisionKey::Of(6000)),
         slips_(world, DecisionKey::Of(6001)),
-        kind_(dice_.Percent(60)   ? Kind::kBucket
-              : dice_.Percent(70) ? Kind::kTablestore
-                                  : Kind::kNone),
+        kind_(DrawKind()),
         faults_(world, probes),
         book_(world, probes, &faults_, &dice_, kind_, bugs, store),
         users_(&dice_, &faults_) {}
@@ -77,6 +75,7 @@ class Operator {
     void (Operator::*perform)();
   };
 
+  Kind DrawKind();
   // Scenarios name them by their place in this list, from 1.
   std::vector<Procedure> ListProcedures() const;
   std::vector<WayBack> ListWaysBack(bool backups) const;
@@ -153,6 +152,7 @@ class Operator {
   void MisconfigureMaster();
   void MistypeSettings();
   void ExcludeDataServer();
+  void LoseJournalReplicas();
 
   World* const world_;
   Probes* const probes_;
@@ -172,21 +172,29 @@ class Operator {
   std::string history_, last_procedure_;
 };
 
+Operator::Kind Operator::DrawKind() {
+  if (dice_.Percent(60)) return Kind::kBucket;
+  if (!dice_.Percent(70)) return Kind::kNone;
+  return Dice(world_, DecisionKey::Of(6007)).Percent(30) ? Kind::kJournal : Kind::kTablestore;
+}
+
 std::vector<Operator::Procedure> Operator::ListProcedures() const {
-  const bool mirror = kind_ != Kind::kNone, bucket = kind_ == Kind::kBucket;
+  const bool bucket = kind_ == Kind::kBucket, mirror = bucket || kind_ == Kind::kTablestore;
+  const bool raft = kind_ != Kind::kJournal, original = raft && !production_->grown();
+  const size_t masters = raft ? production_->masters().size() : 0;
   const bool backup = !ListWaysBack(/*backups=*/true).empty();
   const bool moment = !ListWaysBack(/*backups=*/false).empty();
   return {{"wait", true, &Operator::Wait},
           {"restart", true, &Operator::Restart},
           {"replace the data servers", true, &Operator::ReplaceDataServers},
-          {"back up", true, &Operator::BackUp},
+          {"back up", raft, &Operator::BackUp},
           {"restore", backup, &Operator::Restore},
-          {"add masters", production_->masters().size() == 1, &Operator::AddMasters},
-          {"roll the disks back", mirror || !production_->grown(), &Operator::RollDisksBack},
-          {"start copied disks", !production_->grown(), &Operator::StartCopiedDisks},
+          {"add masters", masters == 1, &Operator::AddMasters},
+          {"roll the disks back", mirror || original, &Operator::RollDisksBack},
+          {"start copied disks", original, &Operator::StartCopiedDisks},
           {"buy time", bucket, &Operator::BuyTime},
           {"undo a longer retention", bucket, &Operator::UndoLongerRetention},
-          {"rescue", !production_->grown(), &Operator::Rescue},
+          {"rescue", original, &Operator::Rescue},
           {"recover", mirror, &Operator::RecoverInAHurry},
           {"recover with lag", mirror, &Operator::RecoverWithLag},
           {"recover by mistake", mirror, &Operator::RecoverByMistake},
@@ -195,28 +203,28 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"abandon a recovery", mirror, &Operator::AbandonRecovery},
           {"clone", moment, &Operator::Clone},
           {"drill a restore", backup, &Operator::DrillRestore},
-          {"drill under a writer", true, &Operator::DrillUnderWriter},
+          {"drill under a writer", raft, &Operator::DrillUnderWriter},
           {"drill a recovery", bucket, &Operator::DrillRecovery},
           {"move the mirror", mirror, &Operator::MoveMirror},
           {"move the store", true, &Operator::MoveStore},
           {"revive", !replaced_.empty(), &Operator::Revive},
           {"step a clock", true, &Operator::StepClock},
-          {"mistype the retention", bucket && production_->masters().size() > 1,
-           &Operator::MistypeRetention},
+          {"mistype the retention", bucket && masters > 1, &Operator::MistypeRetention},
           {"recover pipelines", true, &Operator::RecoverPipelines},
-          {"restore after a rewrite", true, &Operator::RestoreAfterRewrite},
+          {"restore after a rewrite", raft, &Operator::RestoreAfterRewrite},
           {"evict writers", true, &Operator::EvictWriters},
           {"fail over to a second site", mirror, &Operator::FailOverToSecondSite},
           {"reconfigure the data servers", true, &Operator::ReconfigureDataServers},
           {"recover amid an append", mirror, &Operator::RecoverAmidAppend},
-          {"replace a master", production_->masters().size() == 3, &Operator::ReplaceMaster},
-          {"misconfigure a master", mirror || !production_->grown(), &Operator::MisconfigureMaster},
-          {"mistype the settings", production_->masters().size() > 1, &Operator::MistypeSettings},
-          {"exclude a data server", true, &Operator::ExcludeDataServer}};
+          {"replace a master", masters == 3, &Operator::ReplaceMaster},
+          {"misconfigure a master", mirror || original, &Operator::MisconfigureMaster},
+          {"mistype the settings", masters > 1, &Operator::MistypeSettings},
+          {"exclude a data server", true, &Operator::ExcludeDataServer},
+          {"lose the disks of the journal's masters", !raft, &Operator::LoseJournalReplicas}};
 }
 
 void Operator::Run() {
-  constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore"};
+  constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore", "backend ots"};
   history_ = kKindNames[static_cast<size_t>(kind_)];
   mirror_ = book_.AddMirror();
   production_ = book_.Install(mirror_);
@@ -1075,6 +1083,16 @@ void Operator::ExcludeDataServer() {
   production_->Exclude({});
   await_state("the return of an excluded server", blocks::AdminState::kInService);
   book_.AwaitReady(production_);
+}
+
+// Their disks are only a cache of the journal. They are emptied, or old copies are put back.
+void Operator::LoseJournalReplicas() {
+  const kv::MemoryStore::Map old = production_->masters().back()->state().store().contents();
+  users_.Work();
+  production_->CutPower();
+  for (const auto& master : production_->masters())
+    master->state().Replace(dice_.Percent(50) ? old : kv::MemoryStore::Map());
+  Restart();
 }
 
 }  // namespace

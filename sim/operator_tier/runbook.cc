@@ -113,6 +113,7 @@ Runbook::Mirror* Runbook::AddPlainMirror() {
   config.load_limits.quiet_time = 6 * kSecond;
   config.load_limits.look_interval = kSecond;
   mirrors_.push_back({MirrorService(world_, probes_, {}, config.bucket), config});
+  if (kind_ == MirrorKind::kJournal) return &mirrors_.back();
   mirrors_.back().service.WatchFence(
       [this, seals = SealOracle(config.load_limits.quiet_time)](
           const mirror::Fence& fence) mutable { seals.AfterChange(world_->now(), fence); });
@@ -172,7 +173,8 @@ void Runbook::AwaitReady(Deployment* masters) const {
 
 Deployment* Runbook::AddMasters() {
   return &deployments_.emplace_back(world_, probes_, faults_, deployments_.size(),
-                                    dice_->Percent(30) ? 3 : 1, bugs_);
+                                    dice_->Percent(30) ? 3 : 1, bugs_,
+                                    kind_ == MirrorKind::kJournal);
 }
 
 Deployment* Runbook::Install(Mirror* mirror) {

@@ -17,7 +17,8 @@ class Runbook {
  public:
   static constexpr Duration kRetention = 150 * kSecond, kBackupHold = 400 * kSecond;
 
-  enum class MirrorKind : uint8_t { kNone, kBucket, kTablestore };
+  // With kJournal, the masters have the backend `ots`, so the mirror is their log.
+  enum class MirrorKind : uint8_t { kNone, kBucket, kTablestore, kJournal };
   struct Mirror {
     MirrorService service;
     node::MirrorConfig config;  // of a cluster that keeps it

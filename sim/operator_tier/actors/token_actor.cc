@@ -11,6 +11,7 @@ namespace {
 class TokenActor final : public Actor {
  public:
   void Act(const Production& cluster, Dice* dice) override {
+    if (cluster.masters.has_journal()) return;  // that backend has none
     for (Issued& one : issued_) {
       const ns::Reply found = cluster.Call(ns::FindToken{one.token.identifier});
       const bool valid = found.code == ns::Code::kOk;

@@ -14,7 +14,8 @@ class TypoActor final : public Actor {
     // No client waits for the replies.
     const node::CallHandle unanswered(UINT64_MAX);
     Process& leader = cluster.masters.AwaitLeader();
-    leader.Take(node::ChangeMasters{unanswered, DrawWrongChange(leader, dice)});
+    if (!cluster.masters.has_journal())
+      leader.Take(node::ChangeMasters{unanswered, DrawWrongChange(leader, dice)});
     // The port of a namespace that does not exist has the id 0.
     const ns::Caller caller{.user = "hdfs", .superuser = true};
     leader.Take(node::ClientCommand{unanswered, {0, caller, {}, ns::Mkdirs{"/wrong-port"}}});
