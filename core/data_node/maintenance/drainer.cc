@@ -290,7 +290,9 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   if (!claim->header().has_value()) return absl::OkStatus();
   if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
       stamp >= known.block.generation_stamp)
-    return absl::UnavailableError("its bytes are being stored for a snapshot");
+    return absl::UnavailableError(
+        "its bytes are being stored for a snapshot; if this lasts, see the log, or delete the "
+        "snapshot");
   if (!needed && master_state.Knows(stamp) && stamp > known.forced_stamp) {
     return master_state.MirrorLacks(stamp)
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
