@@ -25,6 +25,9 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
       list_(std::make_shared<net::MasterList>(AddressesAt("masters"))),
       selector_({.masters = list_}, number) {
   options_.generation = options_.disk.generation = number;
+  // Faults are active for a small part of a run.
+  options_.send_crash = {1, 100};
+  options_.state.corrupt = {1, 4};
   node::Config& config = options_.config;
   config.bugs = bugs;
   if (journal) config.journal = {.lease = 3 * kSecond, .look_interval = kSecond / 2};

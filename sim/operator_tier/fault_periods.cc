@@ -55,9 +55,17 @@ void FaultPeriods::SetActive(bool active) {
 
 void FaultPeriods::Schedule(Dice dice) {
   const Duration latest = (64 * kSecond) >> dice.Between(0, 4);
-  const Micros begins = world_->now() + dice.Between(0, latest);
+  ScheduleAt(world_->now() + dice.Between(0, latest), &dice);
+}
+
+void FaultPeriods::BeginNow(Dice dice) {
+  ScheduleAt(world_->now(), &dice);
+  Sleep(kMillisecond);
+}
+
+void FaultPeriods::ScheduleAt(Micros begins, Dice* dice) {
   if (world_->now() <= period_ends_ || Excuses(begins)) return;
-  period_ends_ = begins + dice.Between(2 * kSecond, kLongestPeriod);
+  period_ends_ = begins + dice->Between(2 * kSecond, kLongestPeriod);
   world_->At(begins, [this] { SetActive(true); });
   world_->At(period_ends_, [this] { SetActive(false); });
 }

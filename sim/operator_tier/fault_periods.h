@@ -27,6 +27,8 @@ class FaultPeriods {
 
   // Schedules a period within the next minute, unless the last one has not worn off yet.
   void Schedule(Dice dice);
+  // The same without a delay.
+  void BeginNow(Dice dice);
   bool active() const { return active_; }
   // Faults are counted for this procedure from now on.
   void SetProcedure(std::string name) { procedure_ = std::move(name); }
@@ -46,6 +48,7 @@ class FaultPeriods {
   void SleepUndisturbed(Duration time) const;
 
  private:
+  void ScheduleAt(Micros begins, Dice* dice);
   void SetActive(bool active);
 
   World* const world_;

@@ -50,6 +50,11 @@ void StrikeMaster(World* world, const MasterFaults& faults, Deployment* masters,
                                FaultPeriods::kLongestFault),
                  [master, step] { master->clock().StepWall(-step); });
   }
+  // Runs are long, and a drift that never ended would add up to a wrong clock.
+  if (master->clock().rate_ppm() != 0) {
+    world->After(FaultPeriods::kLongestFault,
+                 [world, master] { master->clock().SetRate(world->now(), 0); });
+  }
 }
 
 }  // namespace

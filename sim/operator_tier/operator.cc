@@ -31,6 +31,8 @@ constexpr Duration kProcedureTime = 70 * kSecond;
 // In a scenario, the operator's call 100 * P + N is procedure P of step N. With P = 0, the users
 // work.
 constexpr uint64_t kMaxSteps = 100;
+// Its call begins a period of faults at once, so that they also meet what takes little time.
+constexpr uint64_t kFaultsCaller = 100;
 
 // Scenarios name them by their place in this list, from 1.
 constexpr struct {
@@ -89,6 +91,8 @@ class Operator {
   // Gives a turn to each actor that the seed has switched on, or to one.
   void RunActors(uint64_t number);
   void RunActor(uint64_t feature, uint64_t number);
+  void MayBeginFaults(uint64_t number, uint64_t percent);
+  void BeginFaults(uint64_t number);
   Production production() { return {*production_, rack_->site(), faults_, clock_stepped_}; }
   void WorkAndNoteMoment();
   void CheckSpaceReturns();
@@ -257,6 +261,7 @@ void Operator::Run() {
 }
 
 void Operator::Replay(const Incident& call) {
+  if (call.who == kFaultsCaller) return BeginFaults(call.number);
   if (call.who != 0) return RunActor(call.who, call.number);
   if (call.number < kMaxSteps) return Work(call.number);
   Perform(call.number / kMaxSteps, call.number % kMaxSteps);
@@ -270,7 +275,17 @@ void Operator::Step(uint64_t number) {
   do {
     next = choice.Between(1, procedures.size());
   } while (!procedures[next - 1].possible);
+  MayBeginFaults(number, 10);
   Perform(next, number);
+}
+
+void Operator::MayBeginFaults(uint64_t number, uint64_t percent) {
+  if (Dice(world_, DecisionKey::Of(6008, number)).Percent(percent)) BeginFaults(number);
+}
+
+void Operator::BeginFaults(uint64_t number) {
+  world_->director().RecordCall(kFaultsCaller, number);
+  faults_.BeginNow(Dice(world_, DecisionKey::Of(6009, number)));
 }
 
 void Operator::Work(uint64_t step) {
@@ -304,7 +319,9 @@ void Operator::Perform(uint64_t procedure, uint64_t step) {
 void Operator::RunActors(uint64_t number) {
   Dice swarm(world_, DecisionKey::Of(6004));
   for (uint64_t feature = 1; feature <= std::size(kFeatures); ++feature) {
-    if (swarm.Percent(30)) RunActor(feature, number);
+    if (!swarm.Percent(30)) continue;
+    MayBeginFaults(kMaxSteps * feature + number, 4);
+    RunActor(feature, number);
   }
 }
 
@@ -844,13 +861,17 @@ void Operator::StartCopiedDisks() {
 void Operator::BuyTime() {
   const Duration pause = dice_.Between(kCleanupTime, 2 * Runbook::kRetention);
   (void)production_->Do(ns::SetSafeMode{.on = true});
-  const Micros until =
-      world_->now() + (pause + std::min(pause, Runbook::kRetention) - kCleanupTime);
-  for (WayBack& way : promises_.all()) {
-    if (!way.backup.has_value() && world_->now() < way.until)
-      way.until = std::max(way.until, until);
-  }
+  const Micros began = world_->now();
+  const auto extend = [&](Duration time) {
+    for (WayBack& way : promises_.all()) {
+      if (!way.backup.has_value() && began < way.until)
+        way.until = std::max(way.until, began + time);
+    }
+  };
+  extend(pause);
   Sleep(pause);
+  // The time without a writer of the mirror earns no grace.
+  if (!faults_.Excuses(began)) extend(pause + std::min(pause, Runbook::kRetention) - kCleanupTime);
   if (dice_.Percent(50)) return Recover();
   (void)production_->Do(ns::SetSafeMode{.on = false});
 }
@@ -1067,6 +1088,10 @@ void Operator::ExcludeDataServer() {
         (void)production_->Do(ns::RecoverLease{
             self->obstacle.substr(path, self->obstacle.find(':', path) - path), "operator"});
       }
+      // A snapshot keeps even a corrupt replica.
+      if (wanted == blocks::AdminState::kDrained &&
+          self->obstacle.find("snapshot") != std::string::npos && server.LostDataSince(Micros(1)))
+        return true;
       return self->ready && self->admin_state == wanted;
     });
   };

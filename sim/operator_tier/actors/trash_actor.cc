@@ -52,7 +52,10 @@ class TrashActor final : public Actor {
                                 ReadClock(cluster));
     const bool has_news = !cluster.List(trash_ + "/Current").empty();
     for (int seconds = 0; !cluster.List(trash_).empty(); ++seconds) {
-      if (seconds > 60) Violate("progress", "the trash is not emptied");
+      if (seconds > 60) {
+        const auto events = emptier.TakeEvents();
+        Violate("progress", events.empty() ? "the trash is not emptied" : events.back().text);
+      }
       for (auto call = emptier.Tick(ReadClock(cluster), {1}); call.has_value();) {
         const node::ClientReply reply{
             .reply = std::visit([&](const auto& one) { return cluster.Call(one); }, call->request)};
