@@ -337,6 +337,7 @@ TEST_F(SnapshotTest, OneDirectoryLeavesSnapshotsForTheOthers) {
 }
 
 TEST_F(SnapshotTest, NameQuotaLimitsTheMetadataOfSnapshots) {
+  world_.wall += 86'400'000;  // the schedule needs a previous interval
   Do(SetQuota{"/d", 1});
   const auto change_and_take = [&](int number) {
     const XAttr large{{XAttrNamespace::kUser, "a"}, std::string(16'000, 'a' + number % 2)};
