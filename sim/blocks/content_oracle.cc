@@ -51,7 +51,9 @@ void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& r
                         if (!op.server.empty()) KeepOnly(op.new_block.id, ns::ServersIn(op.server));
                       },
                       [&](const ns::DiscardObject& op) {
-                        if (blocks::LineageOf(op.object.stamp) == reply.position.lineage())
+                        // A replica that is corrupt from its first byte has no object.
+                        if (op.object.exists() &&
+                            blocks::LineageOf(op.object.stamp) == reply.position.lineage())
                           reported_.push_back({op.block, op.object.stamp});
                       },
                       [&](const ns::Truncate&) { reshaped_ = Now(); },
