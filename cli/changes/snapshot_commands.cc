@@ -28,13 +28,16 @@ using client::WithoutUnprintable;
 using ::hadoop::hdfs::SnapshotStatusProto;
 using ::hadoop::hdfs::SnapshottableDirectoryStatusProto;
 
+// Returns the time of the first scheduled snapshot that has not been taken.
+WallMillis NextScheduled(const SnapshottableDirectoryStatusProto& root) {
+  return ns::NextScheduledAfter(WallMillis(root.lastscheduled()), root.schedule().everyseconds());
+}
+
 bool IsOverdue(const SnapshottableDirectoryStatusProto& root) {
   // For a failover, and for clocks that differ.
   constexpr uint64_t kGraceMillis = 60'000;
-  const uint32_t every = root.schedule().everyseconds();
-  if (!root.has_lastscheduled() || every == 0) return false;
-  return os::WallNow() >
-         ns::NextScheduledAfter(WallMillis(root.lastscheduled()), every) + kGraceMillis;
+  if (!root.has_lastscheduled() || root.schedule().everyseconds() == 0) return false;
+  return os::WallNow() > NextScheduled(root) + kGraceMillis;
 }
 
 std::string ShownSchedule(const SnapshottableDirectoryStatusProto& root) {
@@ -43,7 +46,7 @@ std::string ShownSchedule(const SnapshottableDirectoryStatusProto& root) {
   std::string text = Concat("every ", absl::FormatDuration(absl::Seconds(schedule.everyseconds())),
                             ", keep ", schedule.keep());
   if (!IsOverdue(root)) return text;
-  return Concat(text, "; OVERDUE, none since ", FormatSecond(WallMillis(root.lastscheduled())));
+  return Concat(text, "; OVERDUE, missing the one for ", FormatSecond(NextScheduled(root)));
 }
 
 std::string ShownDurability(const SnapshotStatusProto& snapshot, bool mirrored) {
