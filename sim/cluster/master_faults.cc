@@ -86,22 +86,26 @@ void MasterFaults::StrikeState(Process* master) const {
   master->Take(node::StoreFailed{absl::UnavailableError(kStateError)});
 }
 
-int64_t MasterFaults::StrikeClocks(Process* master) const {
+int64_t MasterFaults::DrawAroundZero(DecisionKey key, uint64_t most) const {
+  return static_cast<int64_t>(world_->Between(Stream::kClock, key, 0, 2 * most)) -
+         static_cast<int64_t>(most);
+}
+
+int64_t MasterFaults::StrikeWallClock(Process* master) const {
   const uint64_t who = master->id().value;
-  const auto draw = [&](uint64_t salt, uint64_t most) {
-    const uint64_t drawn = world_->Between(Stream::kClock, KeyOf(who).Add(salt), 0, 2 * most);
-    return static_cast<int64_t>(drawn) - static_cast<int64_t>(most);
-  };
-  int64_t step = 0;
-  if (Strikes(FaultKind::kClockStep, who)) {
-    step = draw(7, 3'600'000);
-    master->clock().StepWall(step);
-    probes_->Hit(Probe::kClockSteps);
-    Trace(*master, Concat("wall clock steps by ", step, " ms"));
-  }
-  if (Strikes(FaultKind::kClockRate, who))
-    master->clock().SetRate(world_->now(), draw(8, kMaxClockRatePpm));
+  if (!Strikes(FaultKind::kClockStep, who)) return 0;
+  const int64_t step = DrawAroundZero(KeyOf(who).Add(7), 3'600'000);
+  master->clock().StepWall(step);
+  probes_->Hit(Probe::kClockSteps);
+  Trace(*master, Concat("wall clock steps by ", step, " ms"));
   return step;
+}
+
+bool MasterFaults::StrikeClockRate(Process* master) const {
+  const uint64_t who = master->id().value;
+  if (!Strikes(FaultKind::kClockRate, who)) return false;
+  master->clock().SetRate(world_->now(), DrawAroundZero(KeyOf(who).Add(8), kMaxClockRatePpm));
+  return true;
 }
 
 void MasterFaults::TellLeaderGone(Process* master, Ratio rate) const {

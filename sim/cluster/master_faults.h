@@ -55,7 +55,9 @@ class MasterFaults {
   void StrikeLogDisk(Process* master) const;
   void StrikeState(Process* master) const;
   // Returns by how many milliseconds it has stepped the wall clock.
-  int64_t StrikeClocks(Process* master) const;
+  int64_t StrikeWallClock(Process* master) const;
+  // Returns whether it has changed the rate.
+  bool StrikeClockRate(Process* master) const;
   void TellLeaderGone(Process* master, Ratio rate) const;
   // Some partitions also separate masters from their clients. REQUIRES: there are several masters.
   void StrikeNetwork(Network* network, std::span<Process* const> masters,
@@ -73,6 +75,7 @@ class MasterFaults {
   }
   void Partition(Network* network, std::span<Process* const> masters,
                  absl::FunctionRef<void(NodeId, Micros)> cut_clients) const;
+  int64_t DrawAroundZero(DecisionKey key, uint64_t most) const;
   void CorruptLog(Process* master, Damage* damage) const;
   void CorruptState(Process* master, Damage* damage) const;
   void Trace(const Process& master, std::string_view text) const;

@@ -97,7 +97,8 @@ void Nemesis::StrikeNode(NodeId node) {
   round.StrikeProcess(master, cluster_->nodes().size());
   if (cluster_->journal() == nullptr) round.StrikeLogDisk(master);
   round.StrikeState(master);
-  round.StrikeClocks(master);
+  round.StrikeWallClock(master);
+  round.StrikeClockRate(master);
 }
 
 void Nemesis::StrikeWholeCluster() {

@@ -31,7 +31,7 @@ class NodeClock {
   // Lets the monotonic clock run at 1 + ppm / 10^6 from `real` on. REQUIRES: |ppm| <=
   // kMaxClockRatePpm.
   void SetRate(Micros real, int64_t ppm);
-  int64_t rate_ppm() const { return ppm_; }
+
   void StepWall(int64_t millis) { wall_offset_ += millis; }
 
  private:

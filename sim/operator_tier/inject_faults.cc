@@ -45,13 +45,13 @@ void StrikeMaster(World* world, const MasterFaults& faults, Deployment* masters,
   faults.StrikeLogDisk(master);
   faults.StrikeState(master);
   faults.TellLeaderGone(master, kRatePerSecond);
-  if (const int64_t step = faults.StrikeClocks(master); step != 0) {
+  if (const int64_t step = faults.StrikeWallClock(master); step != 0) {
     world->After(faults.Length(FaultKind::kClockStep, master->id().value, kSecond,
                                FaultPeriods::kLongestFault),
                  [master, step] { master->clock().StepWall(-step); });
   }
   // Runs are long, and a drift that never ended would add up to a wrong clock.
-  if (master->clock().rate_ppm() != 0) {
+  if (faults.StrikeClockRate(master)) {
     world->After(FaultPeriods::kLongestFault,
                  [world, master] { master->clock().SetRate(world->now(), 0); });
   }
