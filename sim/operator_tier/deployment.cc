@@ -105,6 +105,15 @@ void Deployment::ExpectRefusal(NodeId node, const node::Config& wrong) {
   process(node).Configure(right);
 }
 
+void Deployment::LeadWith(NodeId node, const node::Config& config) {
+  process(node).Configure(config);
+  Crash(node, kMillisecond);
+  faults_->Await("-transferLeadership", [&] {
+    if (leader() != nullptr) leader()->Take(node::TransferLeadership{node});
+    return leader() == &process(node);
+  });
+}
+
 void Deployment::Start() {
   for (const auto& master : masters_) StartIfDown(master->id());
 }

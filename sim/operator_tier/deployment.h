@@ -59,6 +59,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   // Restarts a master with a wrong configuration, and waits until it has refused that. Its
   // next start has the right one.
   void ExpectRefusal(NodeId node, const node::Config& wrong);
+  // Restarts a master with this configuration, and waits until it leads.
+  void LeadWith(NodeId node, const node::Config& config);
   // For the next start of all masters.
   void SetSettings(const ns::Settings& settings);
   // For the masters that run or start from now on. The data servers with these names stay drained.

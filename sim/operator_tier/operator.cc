@@ -80,6 +80,7 @@ class Operator {
   Kind DrawKind();
   // Scenarios name them by their place in this list, from 1.
   std::vector<Procedure> ListProcedures() const;
+  uint64_t NumberOf(void (Operator::*perform)()) const;
   std::vector<WayBack> ListWaysBack(bool backups) const;
   WayBack ChooseWayBack(bool backup);
   // The users work, and the operator performs one procedure.
@@ -227,6 +228,11 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"lose the disks of the journal's masters", !raft, &Operator::LoseJournalReplicas}};
 }
 
+uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
+  const std::vector<Procedure> all = ListProcedures();
+  return std::ranges::find(all, perform, &Procedure::perform) - all.begin() + 1;
+}
+
 void Operator::Run() {
   constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore", "backend ots"};
   history_ = kKindNames[static_cast<size_t>(kind_)];
@@ -246,10 +252,9 @@ void Operator::Run() {
       Replay(step);
     }
   } else {
-    // Only this gives the data servers a cache.
-    constexpr uint64_t kReconfigure = 31;
     const uint64_t steps = dice_.Between(2, 10);
-    if (dice_.Percent(25)) Perform(kReconfigure, 0);
+    // Only this gives the data servers a cache.
+    if (dice_.Percent(25)) Perform(NumberOf(&Operator::ReconfigureDataServers), 0);
     RunActors(0);
     for (uint64_t step = 1; step <= steps; ++step) {
       Step(step);
@@ -762,15 +767,9 @@ void Operator::StepClock() {
 
 void Operator::MistypeRetention() {
   Process& master = *production_->members()[production_->AwaitLeader().id().value % 3];
-  node::MirrorConfig mistyped = mirror_->config;
-  mistyped.upload_limits.bucket.retention = 0;
-  master.Configure(mistyped);
-  production_->Crash(master.id(), kMillisecond);
-  faults_.Await("-transferLeadership", [&] {
-    Process* const leader = production_->leader();
-    if (leader != nullptr) leader->Take(node::TransferLeadership{master.id()});
-    return leader == &master;
-  });
+  node::Config mistyped = master.config();
+  mistyped.mirror.upload_limits.bucket.retention = 0;
+  production_->LeadWith(master.id(), mistyped);
   Sleep(2 * kCleanupTime);
   Restart();
 }
@@ -1063,10 +1062,8 @@ void Operator::MistypeSettings() {
   Process& master = *production_->members()[dice_.Between(0, 2)];
   node::Config wrong = master.config();
   for (auto& [name, value] : wrong.settings) value /= 2;
-  master.Configure(wrong);
-  production_->Crash(master.id(), kMillisecond);
+  production_->LeadWith(master.id(), wrong);
   for (int seconds = 0; seconds < 15; ++seconds, Sleep(kSecond)) {
-    production_->AwaitLeader().Take(node::TransferLeadership{master.id()});
     if (!in_force()) Violate("procedure", "one master's file weakens a setting of the cluster");
   }
   production_->SetSettings(right);
