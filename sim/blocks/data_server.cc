@@ -150,6 +150,7 @@ DataServer::DataServer(Site* site, uint64_t number)
     Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
     if (block == 0) return;
     lost_data_at_ = Now();
+    corrupted_.insert(block);
     site_->oracle->OnCorruption(id_, block);
   };
   for (uint64_t i = 0; i < (number % 3 == 1 ? 2 : 1); ++i) {

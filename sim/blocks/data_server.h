@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -106,6 +107,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool TroubledSince(Micros time) const { return troubled_until_ >= time; }
   // Returns whether a fault may have destroyed a replica since then.
   bool LostDataSince(Micros time) const { return lost_data_at_ >= time; }
+  // Returns whether a fault has corrupted its replica of this block.
+  bool HasCorrupted(ns::BlockId block) const { return corrupted_.contains(block); }
   // Also true if a block recovery may have gone on without this server.
   bool DamagedSince(Micros time) const { return LostDataSince(time) || absent_until_ >= time; }
   // Returns whether one process has run since then, and was not told to stop.
@@ -152,6 +155,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool halted_ = false, leaving_ = false, lost_power_ = false;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
   Micros cut_off_until_;
+  std::set<ns::BlockId> corrupted_;
   MasterGroup* misdirected_ = nullptr;
   blocks::Predecessors predecessors_;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts

@@ -54,6 +54,18 @@ constexpr struct {
                  {"undelete", &MakeUndeleteActor},
                  {"locality", &MakeLocalityActor}};
 
+// Returns whether the obstacle of a drain names a captured block that this very server has
+// corrupted.
+bool WaitsForCorruptCapture(const Deployment& masters, const DataServer& server,
+                            const std::string& obstacle) {
+  if (obstacle.find("snapshot") == std::string::npos) return false;
+  const ns::Reply reply = masters.Query(ns::ListCaptures{});
+  return std::ranges::any_of(std::get<ns::Captures>(reply.value).captures, [&](const auto& one) {
+    return server.HasCorrupted(one.block.id) &&
+           obstacle.find(Concat("/", one.file_id, ":")) != std::string::npos;
+  });
+}
+
 class Operator {
  public:
   Operator(World* world, Probes* probes, PlantedBugs bugs, BlockStoreOptions::Kind store)
@@ -1087,7 +1099,7 @@ void Operator::ExcludeDataServer() {
       }
       // A snapshot keeps even a corrupt replica.
       if (wanted == blocks::AdminState::kDrained &&
-          self->obstacle.find("snapshot") != std::string::npos && server.LostDataSince(Micros(1)))
+          WaitsForCorruptCapture(*production_, server, self->obstacle))
         return true;
       return self->ready && self->admin_state == wanted;
     });
