@@ -99,18 +99,16 @@ bool MustReach(const RunOptions& run, Probe probe) {
     };
     if (run.part == Tier::kMirror)
       return among({kRecoveries, kRecoveriesResumed, kBackfills, kStaleWriters});
-    if (run.part == Tier::kOperator) return probe == kCallsForwarded;
-    if (run.part == Tier::kSlots) return probe >= kFirstSlotProbe;
+    if (run.part == Tier::kOperator) return probe >= kFirstOperatorProbe;
+    if (run.part == Tier::kSlots) return probe >= kFirstSlotProbe && probe < kFirstOperatorProbe;
     if (run.part == Tier::kRetention) return probe >= kFirstSlotProbe && probe <= kWentBack;
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
            among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,
                   kRollingRestarts, kCapturesRead});
   }
-  // Only the tiers pipeline and operator have these.
-  if (probe == Probe::kCallsForwarded || probe == Probe::kRollingRestarts ||
-      probe == Probe::kCapturesRead)
-    return false;
+  // Only the tier pipeline has these.
+  if (probe == Probe::kRollingRestarts || probe == Probe::kCapturesRead) return false;
   if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;

@@ -57,14 +57,6 @@ const std::string* OpenedFor(const Call& call, const node::ClientReply& reply) {
   return nullptr;
 }
 
-// An answer that says nothing of the namespace: there is none yet, or the call may not go to it.
-bool RefusedUnread(const node::ClientReply& reply) {
-  return reply.reply.code == ns::Code::kMasterTooOld || reply.reply.code == ns::Code::kSuperseded ||
-         reply.reply.code == ns::Code::kRecoveryMode ||
-         reply.reply.code == ns::Code::kRecoveryLoading ||
-         reply.reply.code == ns::Code::kRecoveryFailed;
-}
-
 std::string DescribeOutcome(const node::ClientReply& reply) {
   static constexpr const char* kNames[] = {"reply",    "not leader", "not ready", "busy",
                                            "disk low", "unknown",    "too large", "not mirrored"};

@@ -127,6 +127,12 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::RunSchedule& call)
         (clock_ < directory.schedule_due && directory.schedule_due - clock_ <= 2 * every))
       break;
     directory.schedule_due = clock_ - clock_ % every + every;
+    ns_ = ns;
+    // A schedule pauses in the trash.
+    if (!names.empty() && std::count(names.begin(), names.end() - 1, ".Trash") > 0) {
+      Update(names, directory);
+      break;
+    }
     std::string fresh = UtcText("auto-%Y%m%d-%H%M%S", clock_);
     if (clock_ < now_ && directory.snapshots.contains(fresh))
       fresh += "-" + std::to_string(state_.next_snapshot);
@@ -139,7 +145,6 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::RunSchedule& call)
       directory.snapshots.erase(taken.begin()->second);
       directory.mtime = std::max(directory.mtime, now_);
     }
-    ns_ = ns;
     Update(names, directory);
   }
   return std::monostate{};

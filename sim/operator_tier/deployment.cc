@@ -13,11 +13,13 @@
 
 namespace jfs::sim {
 
-Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
-                       uint64_t masters, PlantedBugs bugs, bool journal)
+Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
+                       Histories* histories, uint64_t number, uint64_t masters, PlantedBugs bugs,
+                       bool journal)
     : world_(world),
       probes_(probes),
       faults_(faults),
+      histories_(histories),
       number_(number),
       bugs_(bugs),
       network_(world, probes, {.generation = number}, this),
@@ -41,6 +43,18 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   config.file_leases.soft = config.file_leases.hard = 24 * 3600 * kSecond;
   for (uint64_t id = 1; id <= masters; ++id) config.raft.initial_members.emplace_back(id);
   while (masters_.size() < masters) AddMachine();
+  if (journal) AbandonModel();
+  ContinueHistory(histories->Begin());
+}
+
+void Deployment::ContinueHistory(CommittedHistory* history) {
+  if (history != nullptr) oracle_.emplace(world_, probes_, history, &masters_);
+}
+
+void Deployment::Rescue(Process* founder) {
+  founder->Rescue();
+  ContinueHistory(history());  // the new cluster may use earlier terms again
+  if (history() != nullptr && !oracle_->OnRescue(*founder)) AbandonModel();
 }
 
 NodeId Deployment::AddMachine() {
@@ -227,9 +241,20 @@ absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const
   JFS_ASSIGN_OR_RETURN(Plan plan, call.plan(*attempt.manager));
   if (planner->node().state()->recovery().state == ns::RecoveryState::kNone)
     drill_.OnCall(planner->state().store().contents(), TrueTime(*world_), call.caller, plan);
-  ports_.Accept(node, {std::move(plan), call.id, call.caller, declared_retry, world_->now()},
-                ReplySlot::Filling(attempt.slot));
+  Submit(node, {std::move(plan), call.id, call.caller, declared_retry, world_->now()},
+         ReplySlot::Filling(attempt.slot));
   return attempt;
+}
+
+void Deployment::Submit(NodeId node, ClientPorts::Call call, Cluster::Answer done) {
+  if (history() != nullptr) {
+    done = [this, call, floor = oracle_->OnCall(),
+            done = std::move(done)](const node::ClientReply* reply) mutable {
+      if (reply != nullptr && history() != nullptr) oracle_->OnReply(floor, call, *reply);
+      std::move(done)(reply);
+    };
+  }
+  ports_.Accept(node, std::move(call), std::move(done));
 }
 
 bool Deployment::CanSpareMaster() const {
@@ -275,6 +300,7 @@ void Deployment::Deliver(NodeId to, node::PeerPayload payload) {
 }
 
 void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
+  if (history() != nullptr) oracle_->OnSend(process(from), payload.payload);
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
 
@@ -283,6 +309,7 @@ void Deployment::Stepped(NodeId node, const Master& master, const node::Output& 
     serving_term_ = std::max(serving_term_, master.status().raft.term);
     committed_ = master.status().raft.commit.value;
   }
+  if (history() != nullptr) oracle_->OnStep(process(node));
   heartbeats_.at(node).OnStep();
   ports_.OnStep(node);
   CheckCost(process(node));

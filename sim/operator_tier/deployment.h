@@ -21,12 +21,14 @@
 #include "sim/operator_tier/damaged_master.h"
 #include "sim/operator_tier/fault_periods.h"
 #include "sim/operator_tier/heartbeat_port.h"
+#include "sim/operator_tier/oracles/histories.h"
+#include "sim/operator_tier/oracles/history_oracle.h"
 #include "sim/world/threads.h"
 
 namespace jfs::sim {
 
 // The masters of one cluster, as an operator installs them: each is a node::Node with its log and
-// state on simulated disks. Unlike a Cluster it has no model, so it can begin with any state, and
+// state on simulated disks. Unlike a Cluster it can begin with any state, and
 // any number of them can run at once. It must outlive the events of its world.
 class Deployment final : public MasterGroup, private ProcessHost, private NetworkHost {
  public:
@@ -35,11 +37,21 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
 
   // `number` is unique in the run. The masters do not run yet. With `journal`, they have the
   // backend `ots`.
-  Deployment(World* world, Probes* probes, const FaultPeriods* faults, uint64_t number,
-             uint64_t masters, PlantedBugs bugs, bool journal = false);
+  Deployment(World* world, Probes* probes, const FaultPeriods* faults, Histories* histories,
+             uint64_t number, uint64_t masters, PlantedBugs bugs, bool journal = false);
 
   // Returns the true time, which all clocks show until they are stepped.
   static WallMillis TrueTime(const World& world);
+
+  // The disks are replaced by ones with this history. REQUIRES: no master runs.
+  void ContinueHistory(CommittedHistory* history);
+  // Prepares a master's disks for a new cluster. REQUIRES: no master runs.
+  void Rescue(Process* founder);
+  // Returns null if the run has abandoned the model.
+  CommittedHistory* history() const {
+    return histories_->abandoned() ? nullptr : &oracle_->history();
+  }
+  void AbandonModel() { histories_->Abandon(); }
 
   // Edits the configuration files, for the next start. `service` may be null.
   void Configure(const node::MirrorConfig& mirror, MirrorService* service);
@@ -102,6 +114,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   // Sends a call to the master at one of AddressesAt. Returns the error of its plan.
   absl::StatusOr<CallAttempt> Dial(const net::HostPort& address, const ClientCall& call,
                                    bool declared_retry);
+  // Hands a call to one master. REQUIRES: it runs.
+  void Submit(NodeId node, ClientPorts::Call call, Cluster::Answer done);
   std::optional<HeartbeatResponse> TakeHeartbeat(const net::HostPort& address,
                                                  const blocks::DataServerInfo& server,
                                                  const blocks::CacheReport& cached);
@@ -141,6 +155,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   World* const world_;
   Probes* const probes_;
   const FaultPeriods* const faults_;
+  Histories* const histories_;
+  std::optional<HistoryOracle> oracle_;
   const uint64_t number_;
   const PlantedBugs bugs_;
   Network network_;

@@ -331,6 +331,7 @@ void Operator::Perform(uint64_t procedure, uint64_t step) {
   (this->*perform)();
   faults_.SetProcedure("work");
   users_.Verify();
+  if (production_->history() != nullptr) production_->history()->CheckTree();
 }
 
 void Operator::RunActors(uint64_t number) {
@@ -809,6 +810,7 @@ void Operator::RollDisksBack() {
     snapshots.emplace_back(master->disk().files(), master->state().store().contents());
   }
   const FileRecords before = users_.files();
+  CommittedHistory* const history = book_.ForkHistory(*production_);
   Restart();
   users_.Put("/d/after-snapshot");
   // Without a mirror the snapshots are all that is left, and nothing holds their data.
@@ -822,6 +824,7 @@ void Operator::RollDisksBack() {
     master->disk().Replace(snapshots[master->id().value - 1].first);
     master->state().Replace(snapshots[master->id().value - 1].second);
   }
+  production_->ContinueHistory(history);
   const bool outage = dice_.Percent(50);
   production_->SetMirrorLink(!outage);
   book_.Restart(production_, mirror_);

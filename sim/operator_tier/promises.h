@@ -14,7 +14,7 @@ namespace jfs::sim {
 struct WayBack {
   FileRecords files;
   Micros until;
-  std::optional<kv::MemoryStore::Map> backup = {};
+  std::optional<Runbook::Backup> backup = {};
   Runbook::Mirror* mirror = nullptr;
   ns::Position position = {};
   WallMillis time = {};

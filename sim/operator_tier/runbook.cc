@@ -128,14 +128,21 @@ Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
 
 Deployment* Runbook::CopyMasters(const Deployment& original) {
   original.AwaitRepaired();
-  Deployment& copy = deployments_.emplace_back(world_, probes_, faults_, deployments_.size(),
-                                               original.masters().size(), bugs_);
+  Deployment& copy = deployments_.emplace_back(
+      world_, probes_, faults_, &histories_, deployments_.size(), original.masters().size(), bugs_);
   for (const auto& master : original.masters()) {
     Process& image = *copy.masters()[master->id().value - 1];
     image.disk().Replace(master->disk().files());
     image.state().Replace(master->state().store().contents());
   }
+  copy.ContinueHistory(ForkHistory(original));
   return &copy;
+}
+
+CommittedHistory* Runbook::ForkHistory(const Deployment& original) {
+  CommittedHistory* const fork = histories_.Fork(original.history());
+  if (fork != nullptr) fork->AllowRollback();
+  return fork;
 }
 
 Rack* Runbook::AddRack(Deployment* masters) {
@@ -172,7 +179,7 @@ void Runbook::AwaitReady(Deployment* masters) const {
 }
 
 Deployment* Runbook::AddMasters() {
-  return &deployments_.emplace_back(world_, probes_, faults_, deployments_.size(),
+  return &deployments_.emplace_back(world_, probes_, faults_, &histories_, deployments_.size(),
                                     dice_->Percent(30) ? 3 : 1, bugs_,
                                     kind_ == MirrorKind::kJournal);
 }
@@ -197,10 +204,19 @@ Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, 
   faults_->Await("state=FINISH", [&] {
     return masters->leader() != nullptr || std::ranges::any_of(masters->masters(), LoadHasFailed);
   });
-  if (masters->leader() != nullptr) return masters;
+  if (masters->leader() != nullptr) {
+    CheckLoaded(masters->history());
+    return masters;
+  }
   if (!target.time.has_value()) Violate("procedure", "a retained state cannot be loaded");
   masters->CutPower();
   return nullptr;
+}
+
+void Runbook::CheckLoaded(const CommittedHistory* history) const {
+  if (history == nullptr) return;
+  const ns::BeginRecovery& source = history->state().recovery().source;
+  histories_.CheckRows("recovery", source.last, source.chain, history->MirroredRows());
 }
 
 Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& target) {
@@ -226,7 +242,9 @@ Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& targe
     }
   }
   masters->masters().back()->state().Replace(rows.contents());
-  masters->masters().back()->Rescue();
+  if (masters->history() != nullptr) masters->history()->AdoptRows(rows.contents());
+  CheckLoaded(masters->history());
+  masters->Rescue(masters->masters().back().get());
   return masters;
 }
 
@@ -237,23 +255,27 @@ void Runbook::EnableWrites(Deployment* masters, Mirror* mirror) const {
   AwaitReady(masters);
 }
 
-kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
+Runbook::Backup Runbook::BackUp(Deployment* masters) {
   RunCommand(masters, ns::HoldObjects{dice_->Between(1, UINT32_MAX), 0, kBackupHold / kMillisecond},
              "-backup");
-  kv::MemoryStore::Map rows = masters->rows();
+  faults_->Await("a checkpoint", [masters] {
+    const uint64_t applied = masters->AwaitLeader().status().raft.applied.value;
+    return masters->history() == nullptr || masters->history()->last() == applied;
+  });
+  Backup backup{masters->rows(), histories_.Fork(masters->history())};
   const uint32_t volume = masters->state().volumes().front().number;
   faults_->Await("the hold in the store", [&, held = masters->state().position()] {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
     return answer.ok() &&
            HealthOfVolume(answer->manager->servers(), volume).marker_position >= held;
   });
-  return rows;
+  return backup;
 }
 
-Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror) {
+Deployment* Runbook::Restore(const Backup& backup, Mirror* mirror) {
   Deployment* const masters = AddMasters();
   DrillMetaDirectory(world_, Dice(world_, DecisionKey::Of(5002, world_->now().value)));
-  kv::MemoryStore state(backup);
+  kv::MemoryStore state(backup.rows);
   const uint64_t age = world_->Between(Stream::kNemesis, DecisionKey::Of(5001, deployments_.size()),
                                        0, std::size(kOldVersions));
   if (age < std::size(kOldVersions)) {
@@ -263,7 +285,9 @@ Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror)
   if (const absl::Status upgraded = ns::UpgradeBackup(&state); !upgraded.ok())
     Violate("procedure", Concat("the restore fails: ", MessageOf(upgraded)));
   masters->masters().front()->state().Replace(state.contents());
-  masters->masters().front()->Rescue();
+  masters->ContinueHistory(histories_.Fork(backup.history));
+  if (masters->history() != nullptr) masters->history()->AdoptRows(state.contents());
+  masters->Rescue(masters->masters().front().get());
   Restart(masters, mirror);
   if (masters->state().cluster_version() != ns::kNewestVersion)
     Violate("upgrade", "a restored cluster keeps the version of its backup");
@@ -280,7 +304,7 @@ void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
     if (master.get() != survivor) master->LoseDisks(DisksLost::kBoth);
   }
   DrillMetaDirectory(world_, Dice(world_, DecisionKey::Of(5002, world_->now().value)));
-  survivor->Rescue();
+  masters->Rescue(survivor);
   Restart(masters, mirror);
   AwaitReady(masters);
 }

@@ -24,6 +24,11 @@ class Runbook {
     node::MirrorConfig config;  // of a cluster that keeps it
   };
 
+  struct Backup {
+    kv::MemoryStore::Map rows;
+    const CommittedHistory* history;
+  };
+
   Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice* dice, MirrorKind kind,
           PlantedBugs bugs, BlockStoreOptions::Kind store);
 
@@ -35,6 +40,8 @@ class Runbook {
   Mirror* CopyMirror(Mirror* original);
   // Takes snapshots of the disks of running masters. REQUIRES: their set was never changed.
   Deployment* CopyMasters(const Deployment& original);
+  // Returns the history of such snapshots, or null.
+  CommittedHistory* ForkHistory(const Deployment& original);
   Rack* AddRack(Deployment* masters);
   // Gives `masters` the address of a rack's former masters.
   void Connect(Rack* rack, Deployment* masters);
@@ -48,8 +55,8 @@ class Runbook {
   Deployment* Prepare(Mirror* mirror, const mirror::RecoveryTarget& target);
   // The second half.
   void EnableWrites(Deployment* masters, Mirror* mirror) const;
-  kv::MemoryStore::Map BackUp(Deployment* masters);
-  Deployment* Restore(const kv::MemoryStore::Map& backup, Mirror* mirror);
+  Backup BackUp(Deployment* masters);
+  Deployment* Restore(const Backup& backup, Mirror* mirror);
   void Rescue(Deployment* masters, Mirror* mirror) const;
   void ClaimStore(Deployment* masters) const;
   // Replaces what is in the mirror.
@@ -63,6 +70,7 @@ class Runbook {
   Mirror* AddPlainMirror();
   Deployment* AddMasters();
   void InjectFaultsEverySecond();
+  void CheckLoaded(const CommittedHistory* history) const;
 
   World* const world_;
   Probes* const probes_;
@@ -70,6 +78,7 @@ class Runbook {
   Dice* const dice_;
   const MirrorKind kind_;
   const PlantedBugs bugs_;
+  Histories histories_{bugs_, probes_};
   BlockStore store_;
   std::deque<Mirror> mirrors_;
   std::deque<Deployment> deployments_;

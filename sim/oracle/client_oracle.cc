@@ -19,6 +19,13 @@ bool IsAnyOf(const ns::Query& query) {
 
 }  // namespace
 
+bool RefusedUnread(const node::ClientReply& reply) {
+  return reply.reply.code == ns::Code::kMasterTooOld || reply.reply.code == ns::Code::kSuperseded ||
+         reply.reply.code == ns::Code::kRecoveryMode ||
+         reply.reply.code == ns::Code::kRecoveryLoading ||
+         reply.reply.code == ns::Code::kRecoveryFailed;
+}
+
 void ClientOracle::Complete(uint64_t floor, const node::ClientReply& reply) {
   const uint64_t index = reply.at.index.value;
   if (index < floor) {
@@ -71,10 +78,11 @@ void ClientOracle::ReadAnswered(const ns::ReadRequest& request, const node::Clie
       Violate("garbage", "objects are listed for deletion in safe mode");
     }
   }
-  // The model cannot answer what data servers ask. Oracles of the contents check what they do.
+  // The model has no rows. Other oracles check what data servers and tools do with these answers.
   if (IsAnyOf<ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::ListVolumes,
-              ns::FindBlock, ns::FindExtent, ns::ListBlockFaults, ns::ListOldEdeks>(
-          request.query)) {
+              ns::FindBlock, ns::FindExtent, ns::ListBlockFaults, ns::ListOldEdeks,
+              ns::ListCaptures, ns::FindCapture, ns::ListSnapshots, ns::ListEvents,
+              ns::GetMigration>(request.query)) {
     return;
   }
   const std::string difference = DifferenceOf(reply.reply, history_->Read(index, request));

@@ -10,6 +10,9 @@
 
 namespace jfs::sim {
 
+// An answer that says nothing of the namespace: there is none yet, or the call may not go to it.
+bool RefusedUnread(const node::ClientReply& reply);
+
 // Checks linearizability from the clients' side. The commit order is the witness, and every answer
 // names its place in it.
 //

@@ -1,5 +1,6 @@
 #include "sim/oracle/committed_history.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -8,9 +9,11 @@
 #include "core/base/hash.h"
 #include "core/kv/overlay.h"
 #include "core/kv/write_batch.h"
+#include "core/node/startup/applied_row.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/recovery/fsck.h"
 #include "core/ns/rows/mirror_record.h"
+#include "core/ns/tables/index_builder.h"
 #include "core/raft/codec.h"
 #include "sim/model/text.h"
 #include "sim/oracle/reply_match.h"
@@ -64,9 +67,70 @@ kv::MemoryStore::Map MirroredOf(const kv::MemoryStore& store) {
 
 CommittedHistory::CommittedHistory(PlantedBugs bugs, Probes* probes)
     : bugs_(bugs), probes_(probes) {
-  absl::StatusOr<std::unique_ptr<ns::Namespace>> opened = ns::Namespace::Open(store_, bugs_);
+  OpenNamespace();
+}
+
+CommittedHistory::CommittedHistory(const CommittedHistory& original)
+    : bugs_(original.bugs_),
+      probes_(original.probes_),
+      entries_(original.entries_),
+      configuration_(original.configuration_),
+      store_(std::make_unique<kv::MemoryStore>(original.rows())),
+      last_old_entry_(original.last_old_entry_),
+      model_(original.model_),
+      rolled_back_(original.rolled_back_),
+      adopted_(original.adopted_),
+      adopted_at_(original.adopted_at_),
+      executed_(original.executed_) {
+  OpenNamespace();
+}
+
+void CommittedHistory::OpenNamespace() {
+  absl::StatusOr<std::unique_ptr<ns::Namespace>> opened = ns::Namespace::Open(*store_, bugs_);
   CHECK(opened.ok()) << opened.status().ToString();
   namespace_ = *std::move(opened);
+}
+
+void CommittedHistory::AdoptRows(const kv::MemoryStore::Map& rows) {
+  store_ = std::make_unique<kv::MemoryStore>(rows);
+  CHECK(ns::EnsureIndexes(store_.get()).ok());
+  adopted_ = store_->contents();
+  OpenNamespace();
+  if (entries_.empty()) {
+    const raft::EntryId applied = node::ReadAppliedRow(*store_).value()->at;
+    entries_.resize(applied.index.value, {.term = applied.term, .committed_in = applied.term});
+    ExpectRecovered();
+    const ns::Operation steps[] = {namespace_->limits(), namespace_->recovery().source,
+                                   ns::LoadRows{.to = "end"}, ns::FinishRecovery{.ok = true}};
+    for (const ns::Operation& step : steps)
+      model_.Apply({.commands = {{1, Superuser(), {}, step}}});
+  }
+  adopted_at_ = last();
+  Describe(&entries_.back());
+  CheckTree();
+}
+
+void CommittedHistory::Describe(Entry* entry) const {
+  entry->state_hash = namespace_->state_hash();
+  entry->chain = namespace_->mirror().record.chain;
+  entry->sequence = model_.sequence();
+  entry->version = model_.version();
+  entry->readable =
+      namespace_->has_namespaces() && namespace_->recovery().state == ns::RecoveryState::kNone;
+}
+
+void CommittedHistory::ExpectRecovered() {
+  CHECK(find_lost_ != nullptr) << "a cluster recovers, but the run has not started a recovery";
+  const ns::BeginRecovery& source = namespace_->recovery().source;
+  const CommittedHistory& lost = *find_lost_(source);
+  model_.ExpectRecovered(lost.model_, lost.at(lost.IndexOf(source.last)).version);
+}
+
+bool CommittedHistory::HasMirrored(uint64_t sequence, uint64_t chain) const {
+  for (uint64_t index = last(); index > adopted_at_; --index) {
+    if (at(index).sequence == sequence && at(index).chain == chain) return true;
+  }
+  return false;
 }
 
 void CommittedHistory::Observe(NodeId node, raft::Term in, const raft::Entry& entry) {
@@ -94,13 +158,9 @@ void CommittedHistory::Observe(NodeId node, raft::Term in, const raft::Entry& en
   next.payload_hash = payload_hash;
   next.payload = entry.payload;
   Execute(next, entry);
-  next.state_hash = namespace_->state_hash();
   if (namespace_->cluster_version().value_or(ns::kNewestVersion) < ns::kVersion040)
     last_old_entry_ = index;
-  next.sequence = model_.sequence();
-  next.version = model_.version();
-  next.readable =
-      namespace_->has_namespaces() && namespace_->recovery().state == ns::RecoveryState::kNone;
+  Describe(&next);
   entries_.push_back(std::move(next));
 }
 
@@ -120,17 +180,13 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
   kv::WriteBatch changes;
   std::vector<ns::Reply> replies;
   const absl::Status applied =
-      namespace_->Apply(store_, index, source.payload.view(), &changes, &replies);
+      namespace_->Apply(*store_, index, source.payload.view(), &changes, &replies);
   if (!applied.ok()) {
     Violate("apply", absl::StrCat("index ", index, ": ", applied.ToString()));
   }
-  CHECK(store_.Write(changes).ok());
-  const ns::RecoveryRecord& recovery = namespace_->recovery();
-  if (recovery.state != ns::RecoveryState::kNone && model_.sequence() == 0) {
-    CHECK(lost_ != nullptr) << "a cluster recovers, but the run has not started a recovery";
-    const uint64_t at = lost_->IndexOf(recovery.source.last);
-    model_.ExpectRecovered(lost_->model_, lost_->at(at).version);
-  }
+  CHECK(store_->Write(changes).ok());
+  if (namespace_->recovery().state != ns::RecoveryState::kNone && model_.sequence() == 0)
+    ExpectRecovered();
   const std::vector<model::Outcome> outcomes = model_.Apply(*batch);
   if (replies.size() != batch->commands.size() || outcomes.size() != replies.size()) {
     Violate("reply", absl::StrCat("index ", index, ": ", batch->commands.size(), " commands, ",
@@ -140,9 +196,10 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
   for (size_t i = 0; i < replies.size(); ++i) {
     ns::Command& command = batch->commands[i];
     const model::Outcome& outcome = outcomes[i];
-    // Clients have addresses. No run rolls back a majority of the disks unnoticed.
+    // Clients have addresses or call ids.
     const auto* const mode = std::get_if<ns::SetSafeMode>(&command.operation);
-    if (mode != nullptr && mode->on && command.caller.address.empty()) {
+    if (mode != nullptr && mode->on && command.caller.address.empty() &&
+        !command.call.remembered() && !rolled_back_) {
       Violate("rollback", absl::StrCat("the leader enters safe mode by itself at index ", index));
     }
     if (!ByLeader(command.operation)) {
@@ -180,7 +237,7 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
 
 uint64_t CommittedHistory::IndexOf(uint64_t sequence) const {
   uint64_t index = 0;
-  for (uint64_t i = 1; i <= last(); ++i) {
+  for (uint64_t i = std::max<uint64_t>(adopted_at_, 1); i <= last(); ++i) {
     if (at(i).sequence == sequence) {
       index = i;
       break;
@@ -195,10 +252,10 @@ uint64_t CommittedHistory::IndexOf(uint64_t sequence) const {
 
 kv::MemoryStore::Map CommittedHistory::MirroredRowsAt(uint64_t sequence) const {
   const uint64_t end = IndexOf(sequence);
-  kv::MemoryStore store;
+  kv::MemoryStore store(adopted_);
   absl::StatusOr<std::unique_ptr<ns::Namespace>> replica = ns::Namespace::Open(store, bugs_);
   CHECK(replica.ok()) << replica.status().ToString();
-  for (uint64_t index = 1; index <= end; ++index) {
+  for (uint64_t index = adopted_at_ + 1; index <= end; ++index) {
     if (at(index).kind != raft::EntryKind::kCommand) continue;
     kv::WriteBatch changes;
     std::vector<ns::Reply> replies;
@@ -208,7 +265,7 @@ kv::MemoryStore::Map CommittedHistory::MirroredRowsAt(uint64_t sequence) const {
   return MirroredOf(store);
 }
 
-kv::MemoryStore::Map CommittedHistory::MirroredRows() const { return MirroredOf(store_); }
+kv::MemoryStore::Map CommittedHistory::MirroredRows() const { return MirroredOf(*store_); }
 
 void CommittedHistory::CountSituations(const ns::Command& command, const ns::Reply& reply,
                                        const model::Outcome& outcome, bool changed) const {
@@ -270,7 +327,7 @@ model::Outcome CommittedHistory::Read(uint64_t index, const ns::ReadRequest& req
 
 ns::Reply CommittedHistory::Query(ns::Query query) const {
   ns::Reply reply;
-  CHECK(namespace_->Read(store_, {1, Superuser(), std::move(query)}, &reply).ok());
+  CHECK(namespace_->Read(*store_, {1, Superuser(), std::move(query)}, &reply).ok());
   return reply;
 }
 
@@ -287,7 +344,7 @@ void CommittedHistory::CheckDirectory(ns::NamespaceId ns, const std::string& pat
   const auto compare = [&](ns::Query query) {
     const ns::ReadRequest request{ns, Superuser(), std::move(query)};
     ns::Reply reply;
-    const absl::Status status = namespace_->Read(store_, request, &reply);
+    const absl::Status status = namespace_->Read(*store_, request, &reply);
     if (!status.ok()) Violate("tree", status.ToString());
     const std::string difference = DifferenceOf(reply, model_.Read(request));
     if (!difference.empty()) {
@@ -308,7 +365,7 @@ void CommittedHistory::CheckDirectory(ns::NamespaceId ns, const std::string& pat
 
 void CommittedHistory::CheckTree() const {
   probes_->Hit(Probe::kFsckRuns);
-  const absl::StatusOr<std::vector<std::string>> findings = ns::Fsck(store_);
+  const absl::StatusOr<std::vector<std::string>> findings = ns::Fsck(*store_);
   if (!findings.ok()) Violate("fsck", findings.status().ToString());
   if (!findings->empty()) {
     Violate("fsck", absl::StrCat("at index ", last(), ": ", findings->size(),

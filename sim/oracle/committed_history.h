@@ -49,6 +49,7 @@ class CommittedHistory {
     uint64_t state_hash = 0;  // after it
     uint64_t sequence = 0;    // of the newest mutation, after this entry
     uint64_t version = 0;     // of the reference model, after this entry
+    uint64_t chain = 0;       // of the outbox, which tells the branches of a history apart
     bool readable = false;    // it has a namespace, which no recovery is loading
     std::vector<Command> commands;
     WallMillis wall;              // of the commands
@@ -57,6 +58,15 @@ class CommittedHistory {
   };
 
   CommittedHistory(PlantedBugs bugs, Probes* probes);
+  // For a cluster that starts from a copy of the disks. Both histories go on by themselves.
+  CommittedHistory(const CommittedHistory& original);
+  CommittedHistory& operator=(const CommittedHistory&) = delete;
+
+  // A tool has rewritten the newest state, and must not have changed the tree. Or, in an empty
+  // history, it has loaded these rows from a mirror.
+  void AdoptRows(const kv::MemoryStore::Map& rows);
+  // The disks were rolled back or copied, so a leader may enter safe mode by itself.
+  void AllowRollback() { rolled_back_ = true; }
 
   // Takes an entry that `node`, which is in term `in`, has committed.
   void Observe(NodeId node, raft::Term in, const raft::Entry& entry);
@@ -88,14 +98,21 @@ class CommittedHistory {
 
   // This cluster recovers from the mirror of another one. `lost` is the history of that one and
   // must outlive this object.
-  void RecoverFrom(const CommittedHistory* lost) { lost_ = lost; }
+  void RecoverFrom(const CommittedHistory* lost) {
+    find_lost_ = [lost](const auto&) { return lost; };
+  }
+  // The same if several clusters have written mirrors.
+  using Finder = std::function<const CommittedHistory*(const ns::BeginRecovery&)>;
+  void RecoverFrom(Finder find_lost) { find_lost_ = std::move(find_lost); }
+  // Returns whether this cluster has had that end of a mirror.
+  bool HasMirrored(uint64_t sequence, uint64_t chain) const;
   // Returns the rows that a mirror holds as of a position. A cluster that recovers there must have
   // them. Violates if no entry ended there.
   kv::MemoryStore::Map MirroredRowsAt(uint64_t sequence) const;
   // Returns the mirrored rows of the newest state.
   kv::MemoryStore::Map MirroredRows() const;
   // Returns all its rows.
-  const kv::MemoryStore::Map& rows() const { return store_.contents(); }
+  const kv::MemoryStore::Map& rows() const { return store_->contents(); }
   const ns::Namespace& state() const { return *namespace_; }
 
   // Counts the rows again (ns::Fsck), walks through the whole tree, and compares it with the model.
@@ -106,6 +123,10 @@ class CommittedHistory {
 
  private:
   void Execute(Entry& entry, const raft::Entry& source);
+  void OpenNamespace();
+  // Notes the newest state in its entry.
+  void Describe(Entry* entry) const;
+  void ExpectRecovered();
   // Returns the index of the entry that brought the state to `sequence`.
   uint64_t IndexOf(uint64_t sequence) const;
   void Compare(uint64_t index, const ns::Command& command, const ns::Reply& reply,
@@ -119,11 +140,15 @@ class CommittedHistory {
   Probes* probes_;
   std::deque<Entry> entries_;
   raft::Configuration configuration_;
-  kv::MemoryStore store_;
+  std::unique_ptr<kv::MemoryStore> store_ = std::make_unique<kv::MemoryStore>();
   std::unique_ptr<ns::Namespace> namespace_;
   uint64_t last_old_entry_ = 0;
   model::ReferenceNamespace model_;
-  const CommittedHistory* lost_ = nullptr;
+  Finder find_lost_;
+  bool rolled_back_ = false;
+  // From the last call of AdoptRows. The entries up to there cannot be applied again.
+  kv::MemoryStore::Map adopted_;
+  uint64_t adopted_at_ = 0;
   Watcher watcher_;
   std::map<ns::CallId, uint64_t> executed_;  // the index at which each call took effect
   std::set<Attempt> committed_attempts_;

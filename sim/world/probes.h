@@ -18,7 +18,6 @@ namespace jfs::sim {
 // zero.
 #define JFS_SIM_PROBES(X)                                               \
   X(kElections, "elections")                                            \
-  X(kCallsForwarded, "calls forwarded")                                 \
   X(kLogTruncations, "log truncations")                                 \
   X(kTornTails, "torn tails cut")                                       \
   X(kRotFound, "rot found in the log")                                  \
@@ -210,7 +209,10 @@ namespace jfs::sim {
   X(kWentBack, "recoveries to an earlier moment")                       \
   X(kSlotsCreatedAgain, "slots created again after their deletion")     \
   X(kUnfitStores, "stores that ignore the condition")                   \
-  X(kLastGoodLoaded, "last good positions loaded")
+  X(kLastGoodLoaded, "last good positions loaded")                      \
+  X(kCallsForwarded, "calls forwarded")                                 \
+  X(kRepliesCompared, "replies compared with the model")                \
+  X(kRepliesAfterWayBack, "replies compared after a way back")
 
 enum class Probe : uint16_t {
 #define JFS_SIM_PROBE_ENUM(name, text) name,
@@ -220,11 +222,12 @@ enum class Probe : uint16_t {
 };
 // After those comes one for each knob, which counts how often its limit was reached.
 inline constexpr int kProbes = static_cast<int>(Probe::kCount) + std::ssize(kKnobs);
-// The list has four parts: for campaigns with the backend raft, with ots, with mixed versions, and
-// with a mirror in a bucket.
+// The list has five parts: for campaigns with the backend raft, with ots, with mixed versions, with
+// a mirror in a bucket, and with an operator.
 inline constexpr Probe kFirstJournalProbe = Probe::kFencesTaken;
 inline constexpr Probe kFirstMixedProbe = Probe::kUpgrades;
 inline constexpr Probe kFirstSlotProbe = Probe::kSlotsSwept;
+inline constexpr Probe kFirstOperatorProbe = Probe::kCallsForwarded;
 
 inline constexpr std::array<std::string_view, kProbes> kProbeTexts = {
 #define JFS_SIM_PROBE_TEXT(name, text) text,

@@ -13,6 +13,7 @@ class CycleActor final : public Actor {
   void Act(const Production& cluster, Dice* dice) override {
     // A turn costs as much as a whole run.
     if (!dice->Percent(20)) return;
+    cluster.masters.AbandonModel();  // each call would copy all snapshots
     const std::string top = Concat("/cycle", ++turns_);
     root_ = top + "/root";
     directory_ = {root_ + "/d", top + "/d"};

@@ -10,6 +10,7 @@ namespace {
 class QuotaActor final : public Actor {
  public:
   void Act(const Production& cluster, Dice* dice) override {
+    cluster.masters.AbandonModel();  // it does not charge what snapshots keep
     const std::string directory = Concat(kActorHome, "/limited", ++turns_);
     const auto quota = static_cast<int64_t>(dice->Between(2, 5));
     cluster.MakeSnapshottable(directory);
