@@ -53,8 +53,8 @@ std::vector<std::string> ListObjects(const LocatedBlock& block, uint64_t marked)
 
 // `why` is empty unless this run has found the fault. A data server's check ends at the first bad
 // object, which has the stamp `marked`. Release 0.4.0 sends 0.
-std::string DescribeFault(const LocatedBlock& block, const std::string& why, uint64_t marked) {
-  const std::vector<std::string> names = ListObjects(block, marked);
+std::string DescribeFault(const LocatedBlock& block, const std::vector<std::string>& names,
+                          const std::string& why, uint64_t marked) {
   if (names.empty()) return why.empty() ? "marked by a data server" : why;
   const std::string all = absl::StrJoin(names, " ");
   if (!why.empty())
@@ -357,13 +357,14 @@ class FsckRun {
     Corruption& corruption = missing ? missing_ : corrupt_;
     const KnownFault* const known = health.why.empty() ? FindMark(path, block) : nullptr;
     const uint64_t marked = known != nullptr ? known->stamp : 0;
-    NoteFinding({path, missing ? "missing" : "corrupt", name, ListObjects(block, marked)});
+    const std::vector<std::string> objects = ListObjects(block, marked);
+    NoteFinding({path, missing ? "missing" : "corrupt", name, objects});
     ++corruption.blocks;
     corruption.bytes += block.b().numbytes();
     if (!options_.list_corrupt) {
       Print(path, missing ? ": MISSING" : ": CORRUPT", " block ", name, " of ",
             block.b().numbytes(), " B at offset ", block.offset(), ": ",
-            DescribeFault(block, health.why, marked));
+            DescribeFault(block, objects, health.why, marked));
     } else if (!options_.print(Concat(name, "\t", WithoutUnprintable(path)))) {
       cancelled_ = true;
     }
