@@ -327,7 +327,8 @@ RunConfig DrawConfig(const RunOptions& options) {
     config.client_timeout = std::max(config.client_timeout, 25 * config.tablestore.latency_high);
   }
   if (options.part) FitToTier(*options.part, swarm.Between(312, 0, UINT64_MAX), &config);
-  if (options.part == Tier::kSlots || options.part == Tier::kRetention)
+  if (options.part == Tier::kSlots || options.part == Tier::kRetention ||
+      options.part == Tier::kOperator)
     DrawBucketMirror(swarm, config);
   if (whole && options.released == nullptr) {
     config.trash = swarm.Between(360, 0, 4) == 0;

@@ -14,14 +14,14 @@
 namespace jfs::sim {
 
 Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
-                       Histories* histories, uint64_t number, uint64_t masters, PlantedBugs bugs,
+                       Histories* histories, uint64_t number, uint64_t masters, const Setup& setup,
                        bool journal)
     : world_(world),
       probes_(probes),
       faults_(faults),
       histories_(histories),
       number_(number),
-      bugs_(bugs),
+      bugs_(setup.config.options.bugs),
       network_(world, probes, {.generation = number}, this),
       ports_(world, probes, &network_),
       list_(std::make_shared<net::MasterList>(AddressesAt("masters"))),
@@ -31,7 +31,8 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   options_.send_crash = {1, 100};
   options_.state.corrupt = {1, 4};
   node::Config& config = options_.config;
-  config.bugs = bugs;
+  setup.Tune(&config);
+  config.bugs = bugs_;
   if (journal) config.journal = {.lease = 3 * kSecond, .look_interval = kSecond / 2};
   config.raft.heartbeat_interval = 250 * kMillisecond;
   config.log.block_bytes = options_.disk.block_bytes;

@@ -23,6 +23,7 @@
 #include "sim/operator_tier/heartbeat_port.h"
 #include "sim/operator_tier/oracles/histories.h"
 #include "sim/operator_tier/oracles/history_oracle.h"
+#include "sim/operator_tier/setup.h"
 #include "sim/world/threads.h"
 
 namespace jfs::sim {
@@ -38,7 +39,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   // `number` is unique in the run. The masters do not run yet. With `journal`, they have the
   // backend `ots`.
   Deployment(World* world, Probes* probes, const FaultPeriods* faults, Histories* histories,
-             uint64_t number, uint64_t masters, PlantedBugs bugs, bool journal = false);
+             uint64_t number, uint64_t masters, const Setup& setup, bool journal = false);
 
   // Returns the true time, which all clocks show until they are stepped.
   static WallMillis TrueTime(const World& world);

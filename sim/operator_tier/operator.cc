@@ -68,14 +68,15 @@ bool WaitsForCorruptCapture(const Deployment& masters, const DataServer& server,
 
 class Operator {
  public:
-  Operator(World* world, Probes* probes, PlantedBugs bugs, BlockStoreOptions::Kind store)
+  Operator(World* world, Probes* probes, const RunConfig& config)
       : world_(world),
         probes_(probes),
         dice_(world, DecisionKey::Of(6000)),
         slips_(world, DecisionKey::Of(6001)),
         kind_(DrawKind()),
+        setup_(Setup::Choose(world, config)),
         faults_(world, probes),
-        book_(world, probes, &faults_, &dice_, kind_, bugs, store),
+        book_(world, probes, &faults_, &dice_, kind_, setup_),
         users_(&dice_, &faults_) {}
 
   void Run();
@@ -175,6 +176,7 @@ class Operator {
   Probes* const probes_;
   Dice dice_, slips_;
   const Kind kind_;
+  const Setup setup_;
   FaultPeriods faults_;
   Runbook book_;
   Users users_;
@@ -258,7 +260,7 @@ void Operator::Run() {
   director.BeginPhase(RunPhase::kFaults);
   if (const Schedule* const planned = director.planned()) {
     for (const Incident& step : planned->incidents) {
-      if (step.fault.has_value()) continue;
+      if (step.fault.has_value() || step.who == Setup::kCaller) continue;
       const Micros due = director.phase_began() + step.at;
       if (world_->now() < due) Sleep(due - world_->now());
       Replay(step);
@@ -297,7 +299,8 @@ void Operator::Step(uint64_t number) {
 }
 
 void Operator::MayBeginFaults(uint64_t number, uint64_t percent) {
-  if (Dice(world_, DecisionKey::Of(6008, number)).Percent(percent)) BeginFaults(number);
+  if (Dice(world_, DecisionKey::Of(6008, number)).Percent(setup_.dense_faults ? 50 : percent))
+    BeginFaults(number);
 }
 
 void Operator::BeginFaults(uint64_t number) {
@@ -1134,9 +1137,8 @@ void Operator::LoseJournalReplicas() {
 
 }  // namespace
 
-void RunOperatorTier(World* world, Probes* probes, PlantedBugs bugs,
-                     BlockStoreOptions::Kind store) {
-  Operator person(world, probes, bugs, store);
+void RunOperatorTier(World* world, Probes* probes, const RunConfig& config) {
+  Operator person(world, probes, config);
   Threads thread(world);
   thread.Spawn([&] { person.Run(); });
   const std::optional<Violation> violation = CatchViolation([&] {

@@ -76,14 +76,14 @@ void Backdate(const StateVersion& to, kv::StateStore* state) {
 }  // namespace
 
 Runbook::Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice* dice,
-                 MirrorKind kind, PlantedBugs bugs, BlockStoreOptions::Kind store)
+                 MirrorKind kind, const Setup& setup)
     : world_(world),
       probes_(probes),
       faults_(faults),
       dice_(dice),
       kind_(kind),
-      bugs_(bugs),
-      store_(world, probes, {.kind = store}) {
+      setup_(setup),
+      store_(world, probes, {.kind = setup.config.blocks.kind}) {
   InjectFaultsEverySecond();
 }
 
@@ -108,6 +108,7 @@ Runbook::Mirror* Runbook::AddPlainMirror() {
   node::MirrorConfig config{.bucket = kind_ == MirrorKind::kBucket,
                             .upload = kind_ != MirrorKind::kNone,
                             .instance = Concat("mirror-", mirrors_.size())};
+  setup_.Tune(&config);
   config.upload_limits.touch_interval = config.upload_limits.retry_longest = 2 * kSecond;
   config.upload_limits.bucket.retention = kRetention;
   config.load_limits.quiet_time = 6 * kSecond;
@@ -128,8 +129,9 @@ Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
 
 Deployment* Runbook::CopyMasters(const Deployment& original) {
   original.AwaitRepaired();
-  Deployment& copy = deployments_.emplace_back(
-      world_, probes_, faults_, &histories_, deployments_.size(), original.masters().size(), bugs_);
+  Deployment& copy =
+      deployments_.emplace_back(world_, probes_, faults_, &histories_, deployments_.size(),
+                                original.masters().size(), setup_);
   for (const auto& master : original.masters()) {
     Process& image = *copy.masters()[master->id().value - 1];
     image.disk().Replace(master->disk().files());
@@ -180,7 +182,7 @@ void Runbook::AwaitReady(Deployment* masters) const {
 
 Deployment* Runbook::AddMasters() {
   return &deployments_.emplace_back(world_, probes_, faults_, &histories_, deployments_.size(),
-                                    dice_->Percent(30) ? 3 : 1, bugs_,
+                                    dice_->Percent(30) || setup_.dense_faults ? 3 : 1, setup_,
                                     kind_ == MirrorKind::kJournal);
 }
 

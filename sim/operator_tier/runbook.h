@@ -30,7 +30,7 @@ class Runbook {
   };
 
   Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice* dice, MirrorKind kind,
-          PlantedBugs bugs, BlockStoreOptions::Kind store);
+          const Setup& setup);
 
   BlockStore& store() { return store_; }
   const BlockStore& store() const { return store_; }
@@ -77,7 +77,8 @@ class Runbook {
   const FaultPeriods* const faults_;
   Dice* const dice_;
   const MirrorKind kind_;
-  const PlantedBugs bugs_;
+  const Setup setup_;
+  const PlantedBugs bugs_ = setup_.config.options.bugs;
   Histories histories_{bugs_, probes_};
   BlockStore store_;
   std::deque<Mirror> mirrors_;

@@ -693,8 +693,7 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
     if (options.part == Tier::kMigration) RunMigrationTier(&world, options.bugs);
     if (options.part == Tier::kDirectory) RunDirectoryTier(&world);
     if (options.part == Tier::kBucket) RunBucketTier(&world, config);
-    if (options.part == Tier::kOperator)
-      RunOperatorTier(&world, &result.probes, options.bugs, config.blocks.kind);
+    if (options.part == Tier::kOperator) RunOperatorTier(&world, &result.probes, config);
     if (options.part == Tier::kPipeline) RunPipelineTier(&world, &result.probes, config);
   });
   result.fingerprint = world.fingerprint();

@@ -1,0 +1,53 @@
+#include "sim/operator_tier/setup.h"
+
+#include <algorithm>
+
+#include "sim/world/dice.h"
+
+namespace jfs::sim {
+
+Setup Setup::Choose(World* world, const RunConfig& config) {
+  const auto choose = [world](uint64_t number, uint64_t percent, const char* name) {
+    const Schedule* const planned = world->director().planned();
+    const auto is_it = [number](const Incident& one) {
+      return !one.fault.has_value() && one.who == kCaller && one.number == number;
+    };
+    const bool chosen = planned != nullptr
+                            ? std::ranges::any_of(planned->incidents, is_it)
+                            : Dice(world, DecisionKey::Of(6010, number)).Percent(percent);
+    if (!chosen) return false;
+    world->director().RecordCall(kCaller, number);
+    world->Trace("!op", name);
+    return true;
+  };
+  Setup setup{config};
+  setup.tuned = choose(1, 35, "small buffers");
+  setup.dense_faults = choose(2, 15, "dense faults");
+  return setup;
+}
+
+void Setup::Tune(node::Config* master) const {
+  if (!tuned) return;
+  const node::Config& drawn = config.node;
+  master->raft.append_bytes = drawn.raft.append_bytes;
+  master->raft.in_flight_messages = drawn.raft.in_flight_messages;
+  master->raft.trailing_bytes = drawn.raft.trailing_bytes;
+  master->raft.buggify = master->log.buggify = config.buggify;
+  master->batch_commands = drawn.batch_commands;
+  master->apply_entries_per_step = drawn.apply_entries_per_step;
+  master->read_rows_per_step = drawn.read_rows_per_step;
+  master->snapshot_chunk_bytes = drawn.snapshot_chunk_bytes;
+  master->finish_deletes_rows = drawn.finish_deletes_rows;
+  master->directory_cache_size = drawn.directory_cache_size;
+}
+
+void Setup::Tune(node::MirrorConfig* mirror) const {
+  if (!tuned) return;
+  const node::MirrorConfig& drawn = config.node.mirror;
+  mirror->load_limits = drawn.load_limits;
+  mirror->recount_rows_per_step = drawn.recount_rows_per_step;
+  mirror->upload_limits.bucket = drawn.upload_limits.bucket;
+  mirror->upload_limits.buggify = config.buggify;
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,29 @@
+#ifndef SIM_OPERATOR_TIER_SETUP_H_
+#define SIM_OPERATOR_TIER_SETUP_H_
+
+#include "core/node/node.h"
+#include "sim/cluster/run_config.h"
+#include "sim/world/world.h"
+
+namespace jfs::sim {
+
+// What a seed decides before the first cluster is installed. Each choice is a call in the run's
+// schedule. So the shrinker drops it like any other, and a new one changes no saved scenario.
+struct Setup {
+  static constexpr uint64_t kCaller = 101;
+
+  // `config` must outlive the result.
+  static Setup Choose(World* world, const RunConfig& config);
+
+  // With `tuned`, these replace production's buffers, batches and pages by the seed's.
+  void Tune(node::Config* master) const;
+  void Tune(node::MirrorConfig* mirror) const;
+
+  const RunConfig& config;
+  bool tuned = false;
+  bool dense_faults = false;  // each cluster has three masters, and most turns meet faults
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_SETUP_H_
