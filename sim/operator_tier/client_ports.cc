@@ -45,8 +45,8 @@ void ClientPorts::Accept(NodeId node, Call call, Cluster::Answer done) {
         if (const auto* const operation = std::get_if<ns::Operation>(&call.plan)) {
           port.master->Take(node::ClientCommand{handle, {1, call.caller, call.id, *operation}});
         } else {
-          port.master->Take(
-              node::ClientRead{handle, {1, call.caller, std::get<ns::Query>(call.plan)}});
+          port.master->Take(node::ClientRead{
+              handle, {1, call.caller, std::get<ns::Query>(call.plan)}, call.seen});
         }
       });
 }

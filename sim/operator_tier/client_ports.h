@@ -29,6 +29,7 @@ class ClientPorts {
     ns::Caller caller;
     bool declared_retry = false;
     Micros sent;
+    ns::Position seen = {};  // see node::ClientRead
   };
 
   ClientPorts(World* world, Probes* probes, Network* network)

@@ -52,7 +52,8 @@ constexpr struct {
                  {"zones", &MakeZoneActor},
                  {"tokens", &MakeTokenActor},
                  {"undelete", &MakeUndeleteActor},
-                 {"locality", &MakeLocalityActor}};
+                 {"locality", &MakeLocalityActor},
+                 {"metadata", &MakeMetadataActor}};
 
 // Returns whether the obstacle of a drain names a captured block that this very server has
 // corrupted.
@@ -275,6 +276,7 @@ void Operator::Run() {
       RunActors(step);
     }
   }
+  for (const auto& [feature, actor] : actors_) actor->Finish(production());
   users_.CloseAll();
   CheckSpaceReturns();
 }

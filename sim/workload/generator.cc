@@ -15,29 +15,30 @@ constexpr uint64_t kBlockSize = 128 * kMiB;
 constexpr uint64_t kSmallBlockSize = kMiB;
 constexpr uint64_t kStepsOfEpisode = 1000;
 
-std::string AnyPath(Random& random) {
+std::string AnyPath(const std::string& root, Random& random) {
   // There are few names on three levels, so clients often meet.
-  std::string path;
+  std::string path = root;
   for (uint64_t depth = random.Between(1, 3); depth > 0; --depth) {
     path += {'/', static_cast<char>('a' + random.Below(4))};
   }
   return path;
 }
 
-std::string AnyFilePath(Random& random) {
-  const std::string directory = random.Chance(4, 5) ? AnyPath(random) : "";
+std::string AnyFilePath(const std::string& root, Random& random) {
+  const std::string directory = random.Chance(4, 5) ? AnyPath(root, random) : root;
   return absl::StrCat(directory, "/f", random.Below(4));
 }
 
 }  // namespace
 
 Generator::Generator(const World* world, int client, uint32_t read_percent, bool mirrored,
-                     bool finalizes)
+                     bool finalizes, std::string root)
     : world_(world),
       client_(client),
       read_percent_(read_percent),
       mirrored_(mirrored),
-      finalizes_(finalizes) {}
+      finalizes_(finalizes),
+      root_(std::move(root)) {}
 
 Random Generator::Apart(uint64_t what) const {
   return Random(world_->Draw(Stream::kWorkload, DecisionKey::Of(client_, episode_, step_, what)));
@@ -53,16 +54,16 @@ uint64_t Generator::StepAfter(uint64_t writes) const {
 
 std::string Generator::Path() {
   Random lately = Lately();
-  return AnyPath(Percent(35) ? lately : random_);
+  return AnyPath(root_, Percent(35) ? lately : random_);
 }
 
 std::string Generator::FilePath() {
   Random lately = Lately();  // so the file is often in the directory that Path returns
   if (Percent(45)) {
-    const std::string directory = AnyPath(lately);
+    const std::string directory = AnyPath(root_, lately);
     return absl::StrCat(directory, "/f", Percent(70) ? lately.Below(4) : Draw(0, 3));
   }
-  return AnyFilePath(random_);
+  return AnyFilePath(root_, random_);
 }
 
 ns::Caller Generator::CallerFor(bool needs_superuser) {
@@ -263,7 +264,7 @@ ns::Operation Generator::ContinueSubtree() {
   std::string path = std::move(subtree_->path);
   subtree_.reset();
   if (Percent(50)) {
-    const std::string target = AnyPath(random_);
+    const std::string target = AnyPath(root_, random_);
     return ns::Rename{std::move(path), target};
   }
   return ns::Delete{std::move(path), true};
@@ -313,7 +314,7 @@ ns::Operation Generator::Reshape(bool* superuser) {
   if (kind < 30) return OpenForAppend();
   if (kind < 48) return Truncate();
   if (kind < 64) {
-    const std::string directory = Percent(80) ? Path() : std::string();
+    const std::string directory = Percent(80) ? Path() : root_;
     ns::Concat concat;
     concat.target = absl::StrCat(directory, "/f", Draw(0, 3));
     const uint64_t sources = Draw(1, 2);
@@ -414,14 +415,14 @@ ns::Operation Generator::NextOperation(bool* superuser) {
   if (kind < 39) {
     const bool files = Percent(30);
     const std::string source = files ? FilePath() : Path();
-    const std::string target = files ? AnyFilePath(random_) : AnyPath(random_);
+    const std::string target = files ? AnyFilePath(root_, random_) : AnyPath(root_, random_);
     return ns::Rename{source, target};
   }
   if (kind < 50) {
     const bool files = Percent(50);
     ns::Rename2 rename;
     rename.source = files ? FilePath() : Path();
-    rename.target = files ? AnyFilePath(random_) : AnyPath(random_);
+    rename.target = files ? AnyFilePath(root_, random_) : AnyPath(root_, random_);
     rename.overwrite = Percent(60);
     return rename;
   }

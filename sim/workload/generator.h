@@ -30,8 +30,9 @@ namespace jfs::sim {
 class Generator : public CallSource {
  public:
   // `mirrored`: the cluster keeps a mirror. Then some calls begin a backfill. `finalizes`: some
-  // calls finalize the upgrade.
-  Generator(const World* world, int client, uint32_t read_percent, bool mirrored, bool finalizes);
+  // calls finalize the upgrade. It changes only what is below `root`.
+  Generator(const World* world, int client, uint32_t read_percent, bool mirrored, bool finalizes,
+            std::string root = "");
 
   uint64_t NumberAfter(uint64_t last) const override;
   Call Make(uint64_t call) override;
@@ -110,6 +111,7 @@ class Generator : public CallSource {
   int client_;
   uint32_t read_percent_;
   const bool mirrored_, finalizes_;
+  const std::string root_;
   uint64_t episode_ = 0, step_ = 0;
   Random random_{0};  // of this call
   std::optional<OpenFile> file_;

@@ -43,6 +43,8 @@ class Actor {
   virtual ~Actor() = default;
   // Runs on a simulated thread. Throws a Violation.
   virtual void Act(const Production& cluster, Dice* dice) = 0;
+  // Ends what it has started, before the run deletes all files.
+  virtual void Finish(const Production& /*cluster*/) {}
 };
 
 // The home directory that actors share, so that their features meet.
@@ -80,6 +82,9 @@ std::unique_ptr<Actor> MakeTokenActor();
 std::unique_ptr<Actor> MakeUndeleteActor();
 // Favors a data server, which must get the block. Schedulers must learn where it is cached.
 std::unique_ptr<Actor> MakeLocalityActor();
+// Starts concurrent clients with calls of all kinds, which go on during the next procedure. The
+// reference model checks their replies.
+std::unique_ptr<Actor> MakeMetadataActor();
 
 }  // namespace jfs::sim
 

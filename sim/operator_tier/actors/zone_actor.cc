@@ -25,7 +25,7 @@ class ZoneActor final : public Actor {
       cluster.Require(ns::CreateZone{kZoneRoot, Key()});
     }
     // An earlier turn may have left one, also in a backup.
-    Finish(cluster, dice);
+    FinishReencryption(cluster, dice);
     Verify(cluster, /*oldest_version=*/0);
     for (const std::string& name : cluster.List(kZoneRoot)) {
       if (dice->Percent(25)) cluster.Require(ns::Delete{PathOf(name)});
@@ -34,7 +34,7 @@ class ZoneActor final : public Actor {
 
     cluster.Require(ns::ReencryptZone{kZoneRoot, true, kZoneKeyName, VersionName(++version_)});
     if (dice->Percent(50)) return Reencrypt(cluster, dice, /*steps=*/dice->Between(0, 8));
-    Finish(cluster, dice);
+    FinishReencryption(cluster, dice);
     Verify(cluster, version_);
   }
 
@@ -70,7 +70,7 @@ class ZoneActor final : public Actor {
     }
   }
 
-  void Finish(const Production& cluster, Dice* dice) const {
+  void FinishReencryption(const Production& cluster, Dice* dice) const {
     const ns::ListZones running{.which = ns::ListZones::Which::kReencrypting};
     for (int round = 0; !std::get<ns::ZoneList>(cluster.Require(running)).zones.empty(); ++round) {
       if (round == 30) Violate("progress", "a re-encryption does not end");
