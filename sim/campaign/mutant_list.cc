@@ -24,7 +24,7 @@ constexpr std::pair<Tier, std::string_view> kBugsOfTier[] = {
     {Tier::kRaft, "R01 R02 R03 R09 R10 R14 R15 R23 R27 R28 R30 R31 R41 R42 N27"},
     {Tier::kNamespace, "N21 N41 N42"},
     {Tier::kMigration, "N43 N44 N45"},
-    {Tier::kOperator, "D60 N40"},
+    {Tier::kOperator, "D60 N40 M03 M04"},
     {Tier::kMirror, "A01 A07 A08 A09 A10 A13"},
     {Tier::kPipeline, "D02 D08 D12 D16 D28 D32 D41 D49"},
     {Tier::kJournal, "J01 J03 J04"},

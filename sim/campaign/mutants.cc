@@ -59,7 +59,7 @@ bool MayShow(std::string_view bug, const RunConfig& config) {
   if (bug.starts_with('D')) return config.data_servers > 0;
   if (!bug.starts_with('M')) return true;
   if (bug >= "M07") return config.zones;
-  return bug <= "M02" ? config.trash : bug <= "M04" ? config.imports : config.history;
+  return bug <= "M02" ? config.trash : config.history;
 }
 
 Hunt HuntInClusters(RunOptions run, std::string_view bug, const MutantOptions& how) {

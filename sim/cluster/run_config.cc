@@ -333,7 +333,6 @@ RunConfig DrawConfig(const RunOptions& options) {
   if (whole && options.released == nullptr) {
     config.trash = swarm.Between(360, 0, 4) == 0;
     config.zones = swarm.Between(470, 0, 4) == 0;
-    config.imports = swarm.Between(361, 0, 4) == 0;
     config.history = config.upload && swarm.Between(362, 0, 3) == 0;
   }
   if (options.small_limits) MakeLimitsSmall(config.node);
@@ -355,8 +354,8 @@ std::string RunConfig::ToString() const {
       ", flush after ", node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ",
       clients + narrow_writers, " clients", follower_reads ? ", reads from followers" : "",
       search_history ? ", history searched" : "", tokens ? ", tokens" : "",
-      snapshots ? ", snapshots" : "", trash ? ", trash" : "", imports ? ", imports" : "",
-      history ? ", history" : "", zones ? ", zones" : "",
+      snapshots ? ", snapshots" : "", trash ? ", trash" : "", history ? ", history" : "",
+      zones ? ", zones" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
       upload ? absl::StrCat(
                    ", mirror",

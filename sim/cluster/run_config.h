@@ -122,13 +122,13 @@ struct RunConfig {
   Duration client_timeout = 2 * kSecond;
   Duration client_give_up_after = 20 * kSecond;
   uint32_t read_percent = 40;
-  bool follower_reads = false;  // half of the clients read from any master
-  bool loyal_reader = false;    // one more client: see LoyalReader
-  int narrow_writers = 0;       // more clients: see NarrowWriter
-  bool tokens = false;          // two more clients: see TokenUser
-  bool snapshots = false;       // one more client: see SnapshotUser
-  bool own_files = false;       // see ContentWriter
-  bool trash = false, imports = false, history = false, zones = false;  // see Maintenance
+  bool follower_reads = false;                         // half of the clients read from any master
+  bool loyal_reader = false;                           // one more client: see LoyalReader
+  int narrow_writers = 0;                              // more clients: see NarrowWriter
+  bool tokens = false;                                 // two more clients: see TokenUser
+  bool snapshots = false;                              // one more client: see SnapshotUser
+  bool own_files = false;                              // see ContentWriter
+  bool trash = false, history = false, zones = false;  // see Maintenance
   // An operator begins one backfill at this time. 0: never.
   Duration backfill_after = 0;
   bool clients_begin_backfills = true;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "sim/maintenance/history_chore.h"
-#include "sim/maintenance/import_chore.h"
 #include "sim/maintenance/trash_chore.h"
 #include "sim/maintenance/zone_chore.h"
 
@@ -14,7 +13,6 @@ void Maintenance::Start() {
   const RunConfig& config = setting_.cluster->config();
   // Other clients have smaller numbers.
   if (config.trash) Plan(2001, 30, std::make_unique<TrashChore>(&setting_));
-  if (config.imports) Plan(2002, 10, std::make_unique<ImportChore>(&setting_));
   if (config.history) Plan(2003, 30, std::make_unique<HistoryChore>(&setting_));
   if (config.zones) Plan(2004, 40, std::make_unique<ZoneChore>(&setting_));
 }

@@ -8,7 +8,7 @@
 
 namespace jfs::sim {
 
-// The trash, the imports and the inquiries into the journal of one cluster, as far as the run has
+// The trash, the zones and the inquiries into the journal of one cluster, as far as the run has
 // them.
 class Maintenance {
  public:

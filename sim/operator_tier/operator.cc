@@ -53,7 +53,8 @@ constexpr struct {
                  {"tokens", &MakeTokenActor},
                  {"undelete", &MakeUndeleteActor},
                  {"locality", &MakeLocalityActor},
-                 {"metadata", &MakeMetadataActor}};
+                 {"metadata", &MakeMetadataActor},
+                 {"imports", &MakeImportActor}};
 
 // Returns whether the obstacle of a drain names a captured block that this very server has
 // corrupted.

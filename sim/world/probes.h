@@ -162,8 +162,6 @@ namespace jfs::sim {
   X(kLateBackups, "backups that were older than their hold")            \
   X(kEdekReplaced, "EDEKs re-encrypted")                                \
   X(kTrashEmptied, "trash checkpoints deleted")                         \
-  X(kImportsChecked, "imports compared with their source")              \
-  X(kImportRetries, "import batches sent again")                        \
   X(kHistoryEvents, "events of a path's history checked")               \
   X(kUndeletes, "deleted trees read from the journal")                  \
   X(kOpenBlocksStored, "open blocks stored by a drain")                 \
@@ -211,6 +209,8 @@ namespace jfs::sim {
   X(kUnfitStores, "stores that ignore the condition")                   \
   X(kLastGoodLoaded, "last good positions loaded")                      \
   X(kCallsForwarded, "calls forwarded")                                 \
+  X(kImportsChecked, "imports compared with their source")              \
+  X(kImportRetries, "import batches sent again")                        \
   X(kRepliesCompared, "replies compared with the model")                \
   X(kRepliesAfterWayBack, "replies compared after a way back")
 

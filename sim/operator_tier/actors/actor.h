@@ -85,6 +85,8 @@ std::unique_ptr<Actor> MakeLocalityActor();
 // Starts concurrent clients with calls of all kinds, which go on during the next procedure. The
 // reference model checks their replies.
 std::unique_ptr<Actor> MakeMetadataActor();
+// Imports a random tree in batches that fail over. It must arrive with its attributes.
+std::unique_ptr<Actor> MakeImportActor();
 
 }  // namespace jfs::sim
 

@@ -1,12 +1,19 @@
-#include "sim/maintenance/import_chore.h"
-
 #include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 
 #include "core/base/concat.h"
+#include "core/import/batch_queue.h"
+#include "core/import/import_plan.h"
+#include "sim/operator_tier/actors/actor.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -34,11 +41,36 @@ void WalkRandomTree(const std::string& path, uint64_t depth, const std::string& 
 
 std::string SourceUser(uint32_t id) { return Concat("user", id); }
 
-}  // namespace
+class ImportActor final : public Actor {
+ public:
+  void Act(const Production& cluster, Dice* dice) override;
 
-void ImportChore::Do(uint64_t call, Dice* dice) {
-  const std::string top = Concat("/imports/g", setting_.generation, "i", call);
-  setting_.world->Trace("cli", "imports " + top, Timeline::Kind::kCall);
+ private:
+  using Replies = std::vector<node::ClientReply>;
+  using Source = std::map<std::string, importer::LocalEntry>;  // by path in the cluster
+  struct Queue {
+    uint64_t run = 0;  // of the master's process
+    std::shared_ptr<importer::BatchQueue> batches;
+  };
+
+  // Returns whether all operations have succeeded.
+  bool RunSender(const Production& cluster, importer::ImportPlan* plan, const std::string& client,
+                 Dice* dice);
+  // Returns nothing if the batch must be sent again.
+  std::optional<Replies> Send(const Production& cluster, NodeId node, const std::string& client,
+                              std::vector<importer::BatchOperation> operations, Dice* dice);
+  static void Compare(const Production& cluster, const Source& source, bool owners);
+
+  std::map<NodeId, Queue> queues_;
+  uint64_t turns_ = 0;
+  NodeId leader_{1};
+};
+
+void ImportActor::Act(const Production& cluster, Dice* dice) {
+  queues_.clear();
+  leader_ = NodeId(1);
+  const std::string top = Concat("/imports/", ++turns_);
+  cluster.site.world->Trace("cli", "imports " + top, Timeline::Kind::kCall);
   const bool keeps_owner = dice->Percent(70), copies = dice->Percent(30);
   importer::ImportPlan plan({.destination = top,
                              .keep_owner = keeps_owner,
@@ -46,16 +78,16 @@ void ImportChore::Do(uint64_t call, Dice* dice) {
                              .user_name = SourceUser,
                              .group_name = SourceUser,
                              .copies_contents = copies,
-                             .bugs = setting_.cluster->config().options.bugs},
+                             .bugs = cluster.site.options.bugs},
                             dice->Between(1, 12), nullptr, std::make_unique<FiberMonitor>());
+  const Micros began = cluster.site.world->now();
   bool complete = true;
   Signal ended;
   uint64_t senders = dice->Between(1, 3);
-  Threads threads(setting_.world);
+  Threads threads(cluster.site.world);
   for (uint64_t i = 0; i < senders; ++i) {
-    threads.Spawn([&, i, own = Dice(setting_.world, dice->Next())]() mutable {
-      if (!RunSender(&plan, absl::StrFormat("import-%02d-%04d-%d", setting_.generation, call, i),
-                     &own))
+    threads.Spawn([&, i, own = Dice(cluster.site.world, dice->Next())]() mutable {
+      if (!RunSender(cluster, &plan, absl::StrFormat("import-%07d-%d", turns_, i), &own))
         complete = false;
       --senders;
       ended.Notify();
@@ -65,9 +97,7 @@ void ImportChore::Do(uint64_t call, Dice* dice) {
   if (copies) {
     threads.Spawn([&] {
       while (const auto file = plan.TakeFile()) {
-        const auto copied =
-            setting_.masters->Ask([&](auto&) { return MasterGroup::Plan(file->operation); });
-        complete &= copied.ok() && copied->reply.code == ns::Code::kOk;
+        cluster.Require(file->operation);
         plan.Finished(*file, /*done=*/true);
       }
       --senders;
@@ -78,11 +108,13 @@ void ImportChore::Do(uint64_t call, Dice* dice) {
   WalkRandomTree("", 0, top, dice, &plan, &source);
   plan.WalkEnded();
   ended.Await(kNever, [&] { return senders == 0; });
-  if (complete) Compare(source, keeps_owner);
-  (void)setting_.masters->Do<ns::Truth>(ns::Delete{top, /*recursive=*/true});
+  if (!complete && !cluster.faults.Excuses(began)) Violate("import", "it fails without a fault");
+  if (complete) Compare(cluster, source, keeps_owner);
+  cluster.Require(ns::Delete{top, /*recursive=*/true});
 }
 
-bool ImportChore::RunSender(importer::ImportPlan* plan, const std::string& client, Dice* dice) {
+bool ImportActor::RunSender(const Production& cluster, importer::ImportPlan* plan,
+                            const std::string& client, Dice* dice) {
   bool complete = true;
   int32_t calls = 0;
   while (true) {
@@ -91,12 +123,13 @@ bool ImportChore::RunSender(importer::ImportPlan* plan, const std::string& clien
     std::vector<importer::BatchOperation> operations;
     operations.reserve(planned.size());
     for (const auto& one : planned) operations.push_back({++calls, one.operation});
-    const Micros end = setting_.world->now() + setting_.cluster->config().client_give_up_after;
+    const Micros end = cluster.site.world->now() + ClientPorts::kRetryCacheTime / 2;
     std::optional<Replies> replies;
     NodeId node = leader_;
-    while (!(replies = Send(node, client, operations, dice)) && setting_.world->now() < end) {
-      setting_.probes->Hit(Probe::kImportRetries);
-      node = setting_.cluster->After(node);
+    while (!(replies = Send(cluster, node, client, operations, dice)) &&
+           cluster.site.world->now() < end) {
+      cluster.site.probes->Hit(Probe::kImportRetries);
+      node = NodeId(node.value % cluster.masters.masters().size() + 1);
     }
     leader_ = node;
     for (size_t i = 0; i < planned.size(); ++i) {
@@ -109,12 +142,11 @@ bool ImportChore::RunSender(importer::ImportPlan* plan, const std::string& clien
   }
 }
 
-std::optional<ImportChore::Replies> ImportChore::Send(
-    NodeId node, const std::string& client, std::vector<importer::BatchOperation> operations,
-    Dice* dice) {
-  const RunConfig& config = setting_.cluster->config();
+std::optional<ImportActor::Replies> ImportActor::Send(
+    const Production& cluster, NodeId node, const std::string& client,
+    std::vector<importer::BatchOperation> operations, Dice* dice) {
   Sleep(dice->Between(kMillisecond, 100 * kMillisecond));
-  const Process& process = setting_.cluster->process(node);
+  const Process& process = *cluster.masters.masters()[node.value - 1];
   if (!process.running() || process.paused()) return std::nullopt;
   Queue& known = queues_[node];
   if (std::exchange(known.run, process.run()) != process.run()) {
@@ -122,7 +154,7 @@ std::optional<ImportChore::Replies> ImportChore::Send(
         importer::BatchQueue::Options{.most_batches = 2,
                                       .operations_per_step = 2,
                                       .share = dice->Between(1, 4),
-                                      .bugs = config.options.bugs});
+                                      .bugs = cluster.site.options.bugs});
   }
   const ns::Caller caller = MasterGroup::Superuser();
   if (!known.batches->Accepts(caller.user)) return std::nullopt;
@@ -130,16 +162,16 @@ std::optional<ImportChore::Replies> ImportChore::Send(
     do queue->SubmitNext();
     while (queue->ready());
   };
-  const auto submit = [this, node, submit_all, weak = std::weak_ptr(known.batches)](
-                          ns::Command command, importer::BatchQueue::Done done) {
-    command.caller.address = Concat("import/", ++attempts_);
-    setting_.cluster->SubmitLocally(node, std::move(command),
-                                    [submit_all, queue = weak.lock(), done = std::move(done)](
-                                        const node::ClientReply* reply) mutable {
-                                      if (reply == nullptr) return;
-                                      done(*reply);
-                                      submit_all(queue.get());
-                                    });
+  const auto submit = [masters = &cluster.masters, node, submit_all,
+                       weak = std::weak_ptr(known.batches)](ns::Command command,
+                                                            importer::BatchQueue::Done done) {
+    masters->Submit(node, {std::move(command.operation), command.call, command.caller},
+                    [submit_all, queue = weak.lock(),
+                     done = std::move(done)](const node::ClientReply* reply) mutable {
+                      if (reply == nullptr) return;
+                      done(*reply);
+                      submit_all(queue.get());
+                    });
   };
   const auto answer = std::make_shared<std::pair<Signal, std::optional<Replies>>>();
   known.batches->Add({.common = {.caller = caller, .call = {client, 0}},
@@ -150,7 +182,7 @@ std::optional<ImportChore::Replies> ImportChore::Send(
                         answer->first.Notify();
                       }});
   submit_all(known.batches.get());
-  answer->first.Await(setting_.world->now() + config.client_timeout,
+  answer->first.Await(cluster.site.world->now() + 3 * kSecond,
                       [&] { return answer->second.has_value(); });
   if (!answer->second || std::ranges::any_of(*answer->second, importer::NeedsRetry) ||
       dice->Fault(FaultKind::kNetDrop, {1, 10}, 200)) {
@@ -159,11 +191,9 @@ std::optional<ImportChore::Replies> ImportChore::Send(
   return answer->second;
 }
 
-void ImportChore::Compare(const Source& source, bool owners) const {
-  const CommittedHistory& history = setting_.cluster->history();
+void ImportActor::Compare(const Production& cluster, const Source& source, bool owners) {
   for (const auto& [path, want] : source) {
-    const model::Outcome found =
-        history.Read(history.last(), {1, MasterGroup::Superuser(), ns::GetFileInfo{path}});
+    const ns::Reply found = cluster.Call(ns::GetFileInfo{path});
     const auto* const got = std::get_if<ns::FileStatus>(&found.value);
     if (got == nullptr) Violate("import", path + " was acknowledged, but is missing");
     if (got->mode != want.mode ||
@@ -172,7 +202,11 @@ void ImportChore::Compare(const Source& source, bool owners) const {
       Violate("import", path + " has other attributes than its source");
     }
   }
-  setting_.probes->Hit(Probe::kImportsChecked);
+  cluster.site.probes->Hit(Probe::kImportsChecked);
 }
+
+}  // namespace
+
+std::unique_ptr<Actor> MakeImportActor() { return std::make_unique<ImportActor>(); }
 
 }  // namespace jfs::sim
