@@ -303,11 +303,9 @@ class MigrationRun {
 
   void CheckInode(const std::string& path, const SourceHdfs::Inode& expected) const {
     const auto found = Ask<ns::FileStatus>(ns::GetFileInfo{path});
-    const auto xattrs = Ask<ns::XAttrs>(ns::ListXAttrs{path}).xattrs;
+    const auto xattrs = Ask<ns::XAttrs>(ns::ListXAttrs{path});
     if (expected.open) Violate("migration", path + " is still being written");
-    if (found.id != expected.id || found.mode != expected.mode || found.mtime != expected.mtime ||
-        found.block_size != expected.block_size ||
-        (xattrs.empty() ? "" : xattrs[0].value) != expected.xattr)
+    if (!expected.HasAttributes(found, xattrs))
       Violate("migration", path + " has other attributes than on the source");
     if (expected.block_size == 0) return;
     std::string contents;

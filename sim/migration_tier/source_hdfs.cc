@@ -29,6 +29,13 @@ std::vector<uint64_t> SourceHdfs::Inode::KnownLengths() const {
   return lengths;
 }
 
+bool SourceHdfs::Inode::HasAttributes(const ns::FileStatus& status,
+                                      const ns::XAttrs& xattrs) const {
+  return status.id == id && status.mode == mode && status.mtime == mtime &&
+         status.block_size == block_size &&
+         (xattrs.xattrs.empty() ? "" : xattrs.xattrs[0].value) == xattr;
+}
+
 SourceHdfs::SourceHdfs(Dice* dice) : dice_(*dice) {
   tree_[""] = {next_id_++};
   Log({});

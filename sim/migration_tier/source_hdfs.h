@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/ns/api/migration.h"
+#include "core/ns/api/reply.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -29,6 +30,7 @@ class SourceHdfs {
 
     std::string Contents() const;
     std::vector<uint64_t> KnownLengths() const;
+    bool HasAttributes(const ns::FileStatus& status, const ns::XAttrs& xattrs) const;
   };
 
   explicit SourceHdfs(Dice* dice);

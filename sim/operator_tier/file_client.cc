@@ -156,6 +156,12 @@ absl::Status FileClient::Sync(const std::string& path, const std::string& bytes)
   return sent;
 }
 
+absl::Status FileClient::SyncNew(const std::string& path, const std::string& bytes) {
+  JFS_ASSIGN_OR_RETURN(Output created, Create(path));
+  streams_.emplace(path, std::move(created));
+  return Sync(path, bytes);
+}
+
 absl::Status FileClient::Close(const std::string& path) {
   Trace((Writes(path) ? "close " : "recover ") + path);
   MasterGroup& masters = *site_->masters;

@@ -50,6 +50,8 @@ class FileClient {
   // Appends bytes and syncs them. It opens or creates the file if necessary, and leaves it open.
   // After an error it no longer writes the file, which may have any prefix of the bytes.
   absl::Status Sync(const std::string& path, const std::string& bytes);
+  // The same for a file that does not exist, without trying to append.
+  absl::Status SyncNew(const std::string& path, const std::string& bytes);
   // Recovers the lease if this client does not write the file.
   absl::Status Close(const std::string& path);
   // Reconnects to the same servers under a new generation stamp. After an error it no longer writes

@@ -11,6 +11,7 @@
 #include "core/base/concat.h"
 #include "sim/operator_tier/actors/actor.h"
 #include "sim/operator_tier/leftovers.h"
+#include "sim/operator_tier/migrator.h"
 #include "sim/operator_tier/promises.h"
 #include "sim/operator_tier/runbook.h"
 #include "sim/operator_tier/users.h"
@@ -110,6 +111,7 @@ class Operator {
   void MayBeginFaults(uint64_t number, uint64_t percent);
   void BeginFaults(uint64_t number);
   Production production() { return {*production_, rack_->site(), faults_, clock_stepped_}; }
+  void MoveIn();
   void WorkAndNoteMoment();
   void CheckSpaceReturns();
 
@@ -182,6 +184,7 @@ class Operator {
   FaultPeriods faults_;
   Runbook book_;
   Users users_;
+  std::optional<Migrator> migrator_;
   std::map<uint64_t, std::unique_ptr<Actor>> actors_;
   Runbook::Mirror* mirror_ = nullptr;
   Deployment* production_ = nullptr;
@@ -257,6 +260,7 @@ void Operator::Run() {
   rack_ = book_.AddRack(production_);
   promises_.Watch(rack_);
   users_.ConnectTo(rack_->site());
+  if (setup_.migration) MoveIn();
   users_.Put(kHeirloom);
   Director& director = world_->director();
   director.BeginPhase(RunPhase::kFaults);
@@ -277,9 +281,30 @@ void Operator::Run() {
       RunActors(step);
     }
   }
+  if (migrator_.has_value()) migrator_->Verify(production());
   for (const auto& [feature, actor] : actors_) actor->Finish(production());
   users_.CloseAll();
   CheckSpaceReturns();
+}
+
+void Operator::MoveIn() {
+  Dice dice(world_, DecisionKey::Of(6011));
+  history_ += ", migrate";
+  faults_.SetProcedure("migrate");
+  migrator_.emplace(Dice(world_, dice.Next()));
+  for (uint64_t left = dice.Between(1, 3); left > 0; --left) {
+    if (dice.Percent(50)) faults_.BeginNow(Dice(world_, dice.Next()));
+    const bool recovers =
+        (kind_ == Kind::kBucket || kind_ == Kind::kTablestore) && dice.Percent(40);
+    migrator_->Follow(production());
+    book_.AwaitSynced(production_);
+    production_->SetMirrorLink(!recovers || dice.Percent(50));
+    migrator_->Follow(production());
+    recovers ? Recover() : Restart();
+  }
+  migrator_->CutOver(production());
+  migrator_->Verify(production());
+  faults_.SetProcedure("work");
 }
 
 void Operator::Replay(const Incident& call) {

@@ -252,8 +252,11 @@ Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& targe
 
 void Runbook::EnableWrites(Deployment* masters, Mirror* mirror) const {
   Restart(masters, mirror);
-  faults_->Await("the first write",
-                 [&] { return masters->Do<ns::Truth>(ns::Mkdirs{"/claimed"}).ok(); });
+  faults_->Await("the first write", [&] {
+    if (masters->Do<ns::Truth>(ns::Mkdirs{"/claimed"}).ok()) return true;
+    const ns::Namespace& state = masters->state();
+    return state.recovery().state == ns::RecoveryState::kNone && state.migration().active();
+  });
   AwaitReady(masters);
 }
 

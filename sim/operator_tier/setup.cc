@@ -23,6 +23,7 @@ Setup Setup::Choose(World* world, const RunConfig& config) {
   Setup setup{config};
   setup.tuned = choose(1, 35, "small buffers");
   setup.dense_faults = choose(2, 15, "dense faults");
+  setup.migration = choose(3, 10, "a migration");
   return setup;
 }
 

@@ -22,6 +22,7 @@ struct Setup {
   const RunConfig& config;
   bool tuned = false;
   bool dense_faults = false;  // each cluster has three masters, and most turns meet faults
+  bool migration = false;     // production begins as the copy of an HDFS
 };
 
 }  // namespace jfs::sim

@@ -211,6 +211,7 @@ namespace jfs::sim {
   X(kCallsForwarded, "calls forwarded")                                 \
   X(kImportsChecked, "imports compared with their source")              \
   X(kImportRetries, "import batches sent again")                        \
+  X(kMigrationsCompared, "migrations compared with their source")       \
   X(kRepliesCompared, "replies compared with the model")                \
   X(kRepliesAfterWayBack, "replies compared after a way back")
 

@@ -35,7 +35,8 @@ std::set<std::string> Production::List(const std::string& directory) const {
 
 void Production::Put(FileClient* client, const std::string& path, const std::string& bytes) const {
   const auto attempt = [&] {
-    return client->Delete(path).ok() && client->Sync(path, bytes).ok() && client->Close(path).ok();
+    return client->Delete(path).ok() && client->SyncNew(path, bytes).ok() &&
+           client->Close(path).ok();
   };
   if (!faults.Retry(attempt)) Violate("files", "cannot write " + path);
 }
