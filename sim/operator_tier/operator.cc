@@ -175,6 +175,9 @@ class Operator {
   void MistypeSettings();
   void ExcludeDataServer();
   void LoseJournalReplicas();
+  void RecoverTwice();
+  void OverflowOutbox();
+  void RecoverSynchronousMirror();
 
   World* const world_;
   Probes* const probes_;
@@ -244,7 +247,10 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"misconfigure a master", mirror || original, &Operator::MisconfigureMaster},
           {"mistype the settings", masters > 1, &Operator::MistypeSettings},
           {"exclude a data server", true, &Operator::ExcludeDataServer},
-          {"lose the disks of the journal's masters", !raft, &Operator::LoseJournalReplicas}};
+          {"lose the disks of the journal's masters", !raft, &Operator::LoseJournalReplicas},
+          {"recover twice at once", mirror, &Operator::RecoverTwice},
+          {"overflow the outbox", mirror, &Operator::OverflowOutbox},
+          {"recover with a synchronous mirror", mirror, &Operator::RecoverSynchronousMirror}};
 }
 
 uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
@@ -344,6 +350,7 @@ void Operator::Work(uint64_t step) {
   if (choice.Percent(60)) faults_.Schedule(Dice(world_, choice.Next()));
   WorkAndNoteMoment();
   if (choice.Percent(50)) WorkAndNoteMoment();
+  if (choice.Percent(40)) book_.CheckMirror(mirror_);
 }
 
 void Operator::Perform(uint64_t procedure, uint64_t step) {
@@ -1161,6 +1168,67 @@ void Operator::LoseJournalReplicas() {
   for (const auto& master : production_->masters())
     master->state().Replace(dice_.Percent(50) ? old : kv::MemoryStore::Map());
   Restart();
+}
+
+// Two operators do not know of each other.
+void Operator::RecoverTwice() {
+  LoseMasters();
+  Deployment* winner = book_.Load(mirror_, {});
+  Deployment* loser = book_.Load(mirror_, {});
+  for (Deployment* const masters : {winner, loser}) {
+    masters->CutPower();
+    masters->Configure(mirror_->config, &mirror_->service);
+    masters->Start();
+  }
+  const auto writes = [](Deployment* masters) {
+    return masters->Do<ns::Truth>(ns::Mkdirs{"/claimed"}).ok();
+  };
+  faults_.Await("the claim of the mirror", [&] {
+    std::swap(winner, loser);
+    return writes(winner);
+  });
+  faults_.SleepUndisturbed(kCleanupTime);
+  if (writes(loser)) Violate("split-brain", "two clusters have claimed one mirror");
+  loser->CutPower();
+  Promote(winner);
+}
+
+// The stale mirror must stay recoverable until the backfill has replaced it.
+void Operator::OverflowOutbox() {
+  production().Require(ns::SetMirror{.on = true, .outbox_bytes = 64 << 10});
+  const FileRecords mirrored = users_.files();
+  production_->SetMirrorLink(false);
+  faults_.Await("a stale mirror", [&] {
+    const std::string value = BlockContent(world_->now().value, "", 0, 8 << 10);
+    production().Require(ns::SetXAttr{kFilesRoot, {{.name = "filler"}, value}});
+    return production_->state().mirror().record.state != ns::MirrorState::kOn;
+  });
+  production().Require(ns::RemoveXAttr{kFilesRoot, {.name = "filler"}});
+  users_.Work();
+  Sleep(kCleanupTime);
+  if (Slips(" and recover")) {
+    Recover();
+    return users_.GoBackTo(mirrored, /*keeps_synced=*/true);
+  }
+  production_->SetMirrorLink(true);
+  book_.AwaitSynced(production_);
+}
+
+void Operator::RecoverSynchronousMirror() {
+  mirror_->config.wait = true;
+  Restart();
+  mirror_->config.wait = false;
+  users_.Work();
+  world_->After(dice_.Between(0, kSecond),
+                [masters = production_] { masters->SetMirrorLink(false); });
+  const std::string top = Concat("/synchronous-", world_->now().value);
+  size_t acknowledged = 0;
+  while (acknowledged < 100 &&
+         production_->Do<ns::Truth>(ns::Mkdirs{Concat(top, "/", acknowledged)}).ok())
+    ++acknowledged;
+  Recover();
+  if (production().List(top).size() < acknowledged)
+    Violate("mirror-wait", "a recovery lacks a change that was acknowledged");
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "core/ns/rows/index_rows.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
+#include "sim/blocks/check_objects.h"
 #include "sim/operator_tier/inject_faults.h"
 #include "sim/operator_tier/meta_directory_drill.h"
 #include "sim/oracle/seal_oracle.h"
@@ -207,6 +208,8 @@ Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, 
     return masters->leader() != nullptr || std::ranges::any_of(masters->masters(), LoadHasFailed);
   });
   if (masters->leader() != nullptr) {
+    if (target.position.has_value() || target.time.has_value())
+      probes_->Hit(clone ? Probe::kClones : Probe::kWentBack);
     CheckLoaded(masters->history());
     return masters;
   }
@@ -328,6 +331,18 @@ void Runbook::Backfill(Deployment* masters, Mirror* mirror) const {
   const std::string other = mirror->service.MirrorFence().value_or(mirror::Fence()).cluster;
   RunCommand(masters, ns::BeginBackfill{.replaces = other}, "-metaBackfill");
   AwaitSynced(masters);
+}
+
+void Runbook::CheckMirror(Mirror* mirror) const {
+  if (kind_ == MirrorKind::kNone || kind_ == MirrorKind::kJournal) return;
+  const MirrorBucket* const bucket = mirror->service.bucket();
+  const uint64_t draw = world_->Draw(Stream::kOracle, DecisionKey::Of(5004, world_->now().value));
+  const MirrorImage image =
+      mirror->service.Read(bucket != nullptr ? bucket->ChooseRetained(draw) : nullptr);
+  if (image.fence.last == 0) return;
+  histories_.CheckRows("retention", image.fence.last, image.fence.chain, image.rows);
+  CheckObjects("a retained moment", image.rows, store_);
+  probes_->Hit(Probe::kMomentsRead);
 }
 
 void Runbook::AwaitSynced(Deployment* masters) const {

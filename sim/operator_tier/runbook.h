@@ -62,6 +62,8 @@ class Runbook {
   // Replaces what is in the mirror.
   void Backfill(Deployment* masters, Mirror* mirror) const;
   void AwaitSynced(Deployment* masters) const;
+  // Compares the newest state of a mirror with the history, or in a bucket any retained one.
+  void CheckMirror(Mirror* mirror) const;
   // Waits for the data servers, and runs 'nameraft store move' if they ask for it.
   void AwaitReady(Deployment* masters) const;
 
