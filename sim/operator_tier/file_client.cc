@@ -116,6 +116,7 @@ absl::Status FileClient::Connect(const blocks::BlockManager& manager, blocks::Wr
       .request = {stage, block.id, block.generation_stamp, new_stamp, block.bytes, block.bytes},
       .token = manager.MakeToken(1, out->file, block, /*open=*/true)};
   operation.token.generation_stamp = std::max(block.generation_stamp, new_stamp);
+  out->operation = operation;
   const std::vector<std::string> servers = ns::ServersIn(out->servers);
   if (servers.empty()) return absl::UnavailableError("no data server is ready");
   out->pipe = site_->servers.at(servers.front())

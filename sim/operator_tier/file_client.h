@@ -80,6 +80,11 @@ class FileClient {
   // REQUIRES: Writes(path).
   const Staging& StagingOf(const std::string& path) const { return streams_.at(path).staging; }
 
+  // Returns what has opened the file's pipeline last. REQUIRES: Writes(path).
+  const blocks::WriteOperation& OperationOf(const std::string& path) const {
+    return streams_.at(path).operation;
+  }
+
  private:
   struct Output {
     ns::InodeId file = 0;
@@ -89,6 +94,7 @@ class FileClient {
     int64_t sequence = 0;
     Micros acknowledged = {};
     Staging staging = {};
+    blocks::WriteOperation operation = {};
   };
 
   void Trace(const std::string& call) const;

@@ -55,7 +55,8 @@ constexpr struct {
                  {"undelete", &MakeUndeleteActor},
                  {"locality", &MakeLocalityActor},
                  {"metadata", &MakeMetadataActor},
-                 {"imports", &MakeImportActor}};
+                 {"imports", &MakeImportActor},
+                 {"rogue writers", &MakeRogueWriterActor}};
 
 // Returns whether the obstacle of a drain names a captured block that this very server has
 // corrupted.
@@ -178,6 +179,7 @@ class Operator {
   void RecoverTwice();
   void OverflowOutbox();
   void RecoverSynchronousMirror();
+  void RecoverUnderWriters();
 
   World* const world_;
   Probes* const probes_;
@@ -250,7 +252,8 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"lose the disks of the journal's masters", !raft, &Operator::LoseJournalReplicas},
           {"recover twice at once", mirror, &Operator::RecoverTwice},
           {"overflow the outbox", mirror, &Operator::OverflowOutbox},
-          {"recover with a synchronous mirror", mirror, &Operator::RecoverSynchronousMirror}};
+          {"recover with a synchronous mirror", mirror, &Operator::RecoverSynchronousMirror},
+          {"recover under writers", mirror, &Operator::RecoverUnderWriters}};
 }
 
 uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
@@ -1229,6 +1232,23 @@ void Operator::RecoverSynchronousMirror() {
   Recover();
   if (production().List(top).size() < acknowledged)
     Violate("mirror-wait", "a recovery lacks a change that was acknowledged");
+}
+
+// The applications do not restart, and the new masters know their files.
+void Operator::RecoverUnderWriters() {
+  const std::string log = OpenLog(dice_.Percent(50));
+  WorkAndNoteMoment();
+  AwaitClusterMarker();
+  production_->CutPower();
+  replaced_.push_back(production_);
+  production_ = book_.Load(mirror_, {});
+  rack_->ConnectTo(production_);
+  book_.EnableWrites(production_, mirror_);
+  if (users_.Writes(log)) users_.Sync(log);
+  if (dice_.Percent(50)) users_.RecoverPipelines();
+  users_.Work();
+  book_.AwaitSynced(production_);
+  if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) GoBack();
 }
 
 }  // namespace

@@ -42,6 +42,7 @@ class Users {
   // The applications restart, and leave their files open.
   void ConnectTo(const Site& site);
   const FileRecords& files() const { return files_; }
+  bool Writes(const std::string& path) const { return client_->Writes(path); }
   // The file system has gone back to these files. An open one may have got later bytes. Unless
   // `keeps_synced`, it may also have lost all since it was opened.
   void GoBackTo(const FileRecords& files, bool keeps_synced);

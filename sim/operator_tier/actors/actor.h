@@ -87,6 +87,9 @@ std::unique_ptr<Actor> MakeLocalityActor();
 std::unique_ptr<Actor> MakeMetadataActor();
 // Imports a random tree in batches that fail over. It must arrive with its attributes.
 std::unique_ptr<Actor> MakeImportActor();
+// Sends data servers requests with wrong stamps, lengths, tokens and packets. Each must be refused,
+// and disturb neither the writer nor its bytes.
+std::unique_ptr<Actor> MakeRogueWriterActor();
 
 }  // namespace jfs::sim
 
