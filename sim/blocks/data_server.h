@@ -115,6 +115,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool RunsSince(Micros time) const { return node_ != nullptr && !leaving_ && started_ <= time; }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
   bool FencedSince(Micros time) const { return fenced_until_ >= time; }
+  // Returns what the last Stop has found: OK if no acknowledged byte needs this server.
+  const std::optional<absl::Status>& stop_result() const { return stop_result_; }
   // Returns the heartbeat, if the process runs and no fault is at work.
   std::optional<blocks::DataServerInfo> DescribeIfCalm();
 
@@ -155,6 +157,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool halted_ = false, leaving_ = false, lost_power_ = false;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
   Micros cut_off_until_;
+  std::optional<absl::Status> stop_result_;
   std::set<ns::BlockId> corrupted_;
   MasterGroup* misdirected_ = nullptr;
   blocks::Predecessors predecessors_;

@@ -50,8 +50,11 @@ void FileClient::Trace(const std::string& call) const {
 }
 
 absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
-  const ns::Create create{
-      .path = path, .client_name = name_, .block_size = kFileBlockBytes, .key = key_};
+  const ns::Create create{.path = path,
+                          .client_name = name_,
+                          .replication = replication_,
+                          .block_size = kFileBlockBytes,
+                          .key = key_};
   JFS_ASSIGN_OR_RETURN(const ns::FileStatus status, site_->masters->Do<ns::FileStatus>(create));
   const auto added = site_->masters->Ask([&](auto& manager) {
     return MasterGroup::Plan(ns::AddBlock{path,

@@ -45,6 +45,7 @@ class FileClient {
 
   // For the files that it creates from now on.
   void set_key(ns::NewEdek key) { key_ = std::move(key); }
+  void set_replication(uint32_t replication) { replication_ = replication; }
   void set_placement(blocks::BlockManager::Writer placement) { placement_ = std::move(placement); }
 
   // Appends bytes and syncs them. It opens or creates the file if necessary, and leaves it open.
@@ -112,6 +113,7 @@ class FileClient {
   const Site* const site_;
   const std::string name_;
   std::optional<ns::NewEdek> key_;
+  uint32_t replication_ = ns::Create().replication;
   blocks::BlockManager::Writer placement_;
   std::map<std::string, Output> streams_;
 };

@@ -10,6 +10,7 @@
 
 #include "core/base/concat.h"
 #include "sim/operator_tier/actors/actor.h"
+#include "sim/operator_tier/drain_drill.h"
 #include "sim/operator_tier/leftovers.h"
 #include "sim/operator_tier/migrator.h"
 #include "sim/operator_tier/promises.h"
@@ -180,6 +181,7 @@ class Operator {
   void OverflowOutbox();
   void RecoverSynchronousMirror();
   void RecoverUnderWriters();
+  void DrainUnderWriter();
 
   World* const world_;
   Probes* const probes_;
@@ -253,7 +255,8 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"recover twice at once", mirror, &Operator::RecoverTwice},
           {"overflow the outbox", mirror, &Operator::OverflowOutbox},
           {"recover with a synchronous mirror", mirror, &Operator::RecoverSynchronousMirror},
-          {"recover under writers", mirror, &Operator::RecoverUnderWriters}};
+          {"recover under writers", mirror, &Operator::RecoverUnderWriters},
+          {"drain under a writer", true, &Operator::DrainUnderWriter}};
 }
 
 uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
@@ -1249,6 +1252,11 @@ void Operator::RecoverUnderWriters() {
   users_.Work();
   book_.AwaitSynced(production_);
   if (!ListWaysBack(/*backups=*/false).empty() && Slips(" and go back")) GoBack();
+}
+
+void Operator::DrainUnderWriter() {
+  users_.CloseAll();
+  DrillDrain(production(), promises_, rack_->servers()[dice_.Between(0, 1)].get(), &dice_);
 }
 
 }  // namespace
