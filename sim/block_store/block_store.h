@@ -80,6 +80,9 @@ class BlockStore {
   // Flips a bit of a stored object, until the next such call.
   void FlipBit(const std::string& name, size_t offset);
 
+  // Somebody else creates an object, or removes it. REQUIRES: the store is a kMap.
+  void Plant(const std::string& name) { objects_[name] = "planted"; }
+  void Unplant(const std::string& name) { objects_.erase(name); }
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
   // Returns an object of any volume, or null.

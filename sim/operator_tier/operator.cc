@@ -13,6 +13,7 @@
 #include "sim/operator_tier/drain_drill.h"
 #include "sim/operator_tier/leftovers.h"
 #include "sim/operator_tier/migrator.h"
+#include "sim/operator_tier/orphan_drill.h"
 #include "sim/operator_tier/promises.h"
 #include "sim/operator_tier/runbook.h"
 #include "sim/operator_tier/users.h"
@@ -182,6 +183,7 @@ class Operator {
   void RecoverSynchronousMirror();
   void RecoverUnderWriters();
   void DrainUnderWriter();
+  void SearchOrphans();
 
   World* const world_;
   Probes* const probes_;
@@ -256,7 +258,9 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"overflow the outbox", mirror, &Operator::OverflowOutbox},
           {"recover with a synchronous mirror", mirror, &Operator::RecoverSynchronousMirror},
           {"recover under writers", mirror, &Operator::RecoverUnderWriters},
-          {"drain under a writer", true, &Operator::DrainUnderWriter}};
+          {"drain under a writer", true, &Operator::DrainUnderWriter},
+          {"search for orphans", setup_.config.blocks.kind == BlockStoreOptions::Kind::kMap,
+           &Operator::SearchOrphans}};
 }
 
 uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
@@ -1257,6 +1261,13 @@ void Operator::RecoverUnderWriters() {
 void Operator::DrainUnderWriter() {
   users_.CloseAll();
   DrillDrain(production(), promises_, rack_->servers()[dice_.Between(0, 1)].get(), &dice_);
+}
+
+void Operator::SearchOrphans() {
+  users_.ConnectTo(rack_->site());
+  DrillOrphanSearch(production(), rack_, &dice_, [this] { users_.Work(); });
+  users_.ConnectTo(rack_->site());
+  book_.AwaitReady(production_);
 }
 
 }  // namespace

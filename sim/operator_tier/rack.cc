@@ -59,6 +59,11 @@ void Rack::Reconfigure(Dice* dice) {
   CutPower(kSecond);
 }
 
+void Rack::RestartWith(const blocks::DataNodeOptions& options) {
+  site_.options = options;
+  CutPower(kSecond);
+}
+
 void Rack::StartWithoutStore(Duration time) {
   empty_store_.MoveTo(site_.store->uri());
   BlockStore* const store = std::exchange(site_.store, &empty_store_);

@@ -31,6 +31,7 @@ class Rack final : private MasterNetwork {
   void ReplaceServers();
   // Restarts the servers with other settings, which may include a cache.
   void Reconfigure(Dice* dice);
+  void RestartWith(const blocks::DataNodeOptions& options);
   // Restarts them for a while with an empty store at the same address, as if a share were not
   // mounted. Throws a Violation if they take it for theirs.
   void StartWithoutStore(Duration time);
