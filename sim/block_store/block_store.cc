@@ -118,7 +118,8 @@ void BlockStore::Request(DecisionKey who, Effect effect, Done done) {
   const auto answer = [&](bool ok) {
     world_->After(back, [done = std::move(done), ok]() mutable { std::move(done)(ok); });
   };
-  if (world_->Fault(FaultKind::kStoreOutage, DecisionKey::Of(5000, slot), options_.outage)) {
+  if (down_ ||
+      world_->Fault(FaultKind::kStoreOutage, DecisionKey::Of(5000, slot), options_.outage)) {
     probes_->Hit(Probe::kStoreOutages);
     answer(false);
     return;

@@ -60,6 +60,8 @@ class BlockStore {
   FileSystem* files() { return files_.get(); }
   bool HasRoom(uint64_t bytes) const;
   void set_capacity(uint64_t bytes) { options_.capacity = bytes; }
+  // While a kMap is down, all requests fail.
+  void set_down(bool down) { down_ = down; }
   void FillUntil(Micros until) { full_until_ = until; }
 
   // The requests to a kMap. `who` identifies the request, uniquely in the whole run.
@@ -104,6 +106,7 @@ class BlockStore {
   Probes* probes_;
   BlockStoreOptions options_;
   Micros full_until_;
+  bool down_ = false;
   std::function<void(const std::string&)> on_delete_;
   std::string uri_;
   std::map<std::string, std::string> objects_;

@@ -185,8 +185,14 @@ void DataServer::Start() {
 }
 
 void DataServer::Main() {
-  const auto store = ConnectStore(site_->world, site_->store, &disk(0), &threads_, dice_.Next(),
-                                  [this] { MayPause(Callee::kStore); });
+  const auto connect = [this](const std::string& name, BlockStore* store) {
+    auto client = ConnectStore(site_->world, store, &disk(0), &threads_, dice_.Next(),
+                               [this] { MayPause(Callee::kStore); });
+    return blocks::StoreConfig{name, store->uri(), std::move(client), site_->cache_bytes > 0};
+  };
+  std::vector<blocks::StoreConfig> stores = {connect(site_->namespace_name, site_->store)};
+  if (site_->second_store != nullptr)
+    stores.push_back(connect(kSecondNamespace, site_->second_store));
   std::vector<blocks::CacheDiskConfig> caches;
   if (site_->cache_bytes > 0) caches.push_back({&cache_disk(), site_->cache_bytes, 1, 0.5});
   std::vector<blocks::Disk*> disks;
@@ -199,9 +205,7 @@ void DataServer::Main() {
                                              net::MasterSelector::Options{.masters = list});
   }
   while (node_ == nullptr) {
-    auto opened = blocks::DataNode::Open(
-        this, disks, this, {{site_->namespace_name, site_->store->uri(), store, !caches.empty()}},
-        site_->options, caches);
+    auto opened = blocks::DataNode::Open(this, disks, this, stores, site_->options, caches);
     if (absl::IsDataLoss(opened.status())) Violate("stopped", MessageOf(opened.status()));
     node_ = std::move(opened).value_or(nullptr);
     if (node_ == nullptr) Sleep(kSecond);

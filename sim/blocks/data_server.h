@@ -28,6 +28,8 @@ namespace jfs::sim {
 
 class DataServer;
 
+inline constexpr char kSecondNamespace[] = "second";
+
 // What the data servers and clients of one cluster share. It must outlive them.
 struct Site {
   World* world = nullptr;
@@ -46,6 +48,8 @@ struct Site {
   bool snapshots = false;     // a client takes them, and writers report their lengths
   // If set, data servers find the leader by themselves, instead of calling `masters`.
   MasterNetwork* network = nullptr;
+  // If set, the servers also have a second namespace, with its blocks there.
+  BlockStore* second_store = nullptr;
   // Hears of each replica whose data a server has just removed, with that file's bytes.
   std::function<void(const DataServer&, ns::BlockId, const std::string&)> on_removal = nullptr;
 };

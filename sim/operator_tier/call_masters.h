@@ -20,6 +20,7 @@ struct ClientCall {
   bool declares_retries;  // as Hadoop's client does, so that followers forward them
   ns::Caller caller = MasterGroup::Superuser();
   net::MasterList* list = nullptr;  // learns what the masters announce
+  ns::NamespaceId ns = 1;
 };
 
 // One attempt of a call at one address.

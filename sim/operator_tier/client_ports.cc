@@ -39,16 +39,17 @@ void ClientPorts::RunWhenAwake(NodeId node, uint64_t run, Message work) {
 void ClientPorts::Accept(NodeId node, Call call, Cluster::Answer done) {
   const node::CallHandle handle(++last_number_);
   ports_.at(node).open[handle] = std::move(done);
-  RunWhenAwake(
-      node, ports_.at(node).master->run(), [this, handle, call = std::move(call)](Port& port) {
-        if (call.declared_retry && Forward(port, handle, call)) return;
-        if (const auto* const operation = std::get_if<ns::Operation>(&call.plan)) {
-          port.master->Take(node::ClientCommand{handle, {1, call.caller, call.id, *operation}});
-        } else {
-          port.master->Take(node::ClientRead{
-              handle, {1, call.caller, std::get<ns::Query>(call.plan)}, call.seen});
-        }
-      });
+  RunWhenAwake(node, ports_.at(node).master->run(),
+               [this, handle, call = std::move(call)](Port& port) {
+                 if (call.declared_retry && Forward(port, handle, call)) return;
+                 if (const auto* const operation = std::get_if<ns::Operation>(&call.plan)) {
+                   port.master->Take(
+                       node::ClientCommand{handle, {call.ns, call.caller, call.id, *operation}});
+                 } else {
+                   port.master->Take(node::ClientRead{
+                       handle, {call.ns, call.caller, std::get<ns::Query>(call.plan)}, call.seen});
+                 }
+               });
 }
 
 void ClientPorts::Finish(Port& port, node::CallHandle handle, const node::ClientReply* reply) {

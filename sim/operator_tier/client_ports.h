@@ -30,6 +30,7 @@ class ClientPorts {
     bool declared_retry = false;
     Micros sent;
     ns::Position seen = {};  // see node::ClientRead
+    ns::NamespaceId ns = 1;
   };
 
   ClientPorts(World* world, Probes* probes, Network* network)

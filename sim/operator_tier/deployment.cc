@@ -9,6 +9,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "sim/blocks/data_server.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -32,6 +33,7 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   options_.state.corrupt = {1, 4};
   node::Config& config = options_.config;
   setup.Tune(&config);
+  if (setup.second_volume) config.namespaces.emplace_back(kSecondNamespace);
   config.bugs = bugs_;
   if (journal) config.journal = {.lease = 3 * kSecond, .look_interval = kSecond / 2};
   config.raft.heartbeat_interval = 250 * kMillisecond;
@@ -210,8 +212,9 @@ absl::StatusOr<MasterGroup::Answer> Deployment::Ask(Planner plan) {
 }
 
 absl::StatusOr<MasterGroup::Answer> Deployment::AskAs(const ns::Caller& caller,
-                                                      const ns::CallId& id, Planner plan) {
-  const ClientCall call{plan, id, 20 * kSecond, /*declares_retries=*/true, caller, list_.get()};
+                                                      const ns::CallId& id, Planner plan,
+                                                      ns::NamespaceId ns) {
+  const ClientCall call{plan, id, 20 * kSecond, /*declares_retries=*/true, caller, list_.get(), ns};
   net::MasterSelector selector = selector_;
   absl::StatusOr<Answer> answer;
   faults_->Retry([&] {
@@ -242,7 +245,7 @@ absl::StatusOr<CallAttempt> Deployment::Dial(const net::HostPort& address, const
   JFS_ASSIGN_OR_RETURN(Plan plan, call.plan(*attempt.manager));
   if (planner->node().state()->recovery().state == ns::RecoveryState::kNone)
     drill_.OnCall(planner->state().store().contents(), TrueTime(*world_), call.caller, plan);
-  Submit(node, {std::move(plan), call.id, call.caller, declared_retry, world_->now()},
+  Submit(node, {std::move(plan), call.id, call.caller, declared_retry, world_->now(), {}, call.ns},
          ReplySlot::Filling(attempt.slot));
   return attempt;
 }

@@ -123,7 +123,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
 
   // Like Hadoop's client, it repeats a call with the same id until the faults are over.
   absl::StatusOr<Answer> Ask(Planner plan) override;
-  absl::StatusOr<Answer> AskAs(const ns::Caller& caller, const ns::CallId& id, Planner plan);
+  absl::StatusOr<Answer> AskAs(const ns::Caller& caller, const ns::CallId& id, Planner plan,
+                               ns::NamespaceId ns = 1);
   // A Rack calls TakeHeartbeat instead.
   void Heartbeat(const blocks::DataServerInfo& /*server*/) override {}
   void Leave(const std::string& server) override;

@@ -55,8 +55,8 @@ absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
                           .replication = replication_,
                           .block_size = kFileBlockBytes,
                           .key = key_};
-  JFS_ASSIGN_OR_RETURN(const ns::FileStatus status, site_->masters->Do<ns::FileStatus>(create));
-  const auto added = site_->masters->Ask([&](auto& manager) {
+  JFS_ASSIGN_OR_RETURN(const ns::FileStatus status, port().Do<ns::FileStatus>(create));
+  const auto added = port().Ask([&](auto& manager) {
     return MasterGroup::Plan(ns::AddBlock{path,
                                           name_,
                                           status.id,
@@ -73,7 +73,7 @@ absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
 }
 
 absl::StatusOr<FileClient::Output> FileClient::Append(const std::string& path) {
-  MasterGroup& masters = *site_->masters;
+  MasterGroup& masters = port();
   const auto opened = masters.Ask([&](auto& manager) {
     return MasterGroup::Plan(ns::Append{path, name_, false, 0, manager.ChoosePipeline({}, 1, {})});
   });
@@ -93,14 +93,14 @@ void FileClient::SetPipeline(const std::string& servers, Output* out) const {
 }
 
 absl::Status FileClient::Reconnect(blocks::WriteStage stage, Output* out) const {
-  const auto answer = site_->masters->Ask([&](auto&) {
+  const auto answer = port().Ask([&](auto&) {
     return MasterGroup::Plan(ns::UpdateBlockForPipeline{out->block, name_});
   });
   JFS_ASSIGN_OR_RETURN(const ns::Block renewed, MasterGroup::ValueOf<ns::Block>(answer));
   JFS_RETURN_IF_ERROR(Connect(*answer->manager, stage, renewed.generation_stamp, out));
   const ns::Block before = out->block;
   out->block.generation_stamp = renewed.generation_stamp;
-  return site_->masters->Do(ns::UpdatePipeline{name_, before, out->block, out->servers}).status();
+  return port().Do(ns::UpdatePipeline{name_, before, out->block, out->servers}).status();
 }
 
 absl::Status FileClient::RecoverPipeline(const std::string& path) {
@@ -117,7 +117,7 @@ absl::Status FileClient::Connect(const blocks::BlockManager& manager, blocks::Wr
   const ns::Block& block = out->block;
   blocks::WriteOperation operation{
       .request = {stage, block.id, block.generation_stamp, new_stamp, block.bytes, block.bytes},
-      .token = manager.MakeToken(1, out->file, block, /*open=*/true)};
+      .token = manager.MakeToken(ns_, out->file, block, /*open=*/true)};
   operation.token.generation_stamp = std::max(block.generation_stamp, new_stamp);
   out->operation = operation;
   const std::vector<std::string> servers = ns::ServersIn(out->servers);
@@ -168,7 +168,7 @@ absl::Status FileClient::SyncNew(const std::string& path, const std::string& byt
 
 absl::Status FileClient::Close(const std::string& path) {
   Trace((Writes(path) ? "close " : "recover ") + path);
-  MasterGroup& masters = *site_->masters;
+  MasterGroup& masters = port();
   if (const auto stream = streams_.extract(path)) {
     Output& out = stream.mapped();
     JFS_RETURN_IF_ERROR(Send("", &out));
@@ -182,8 +182,7 @@ absl::Status FileClient::Close(const std::string& path) {
 
 absl::Status FileClient::AwaitClosed(const std::string& path) const {
   for (int poll = 0; poll < 120; ++poll) {
-    JFS_ASSIGN_OR_RETURN(const ns::Truth closed,
-                         site_->masters->Read<ns::Truth>(ns::IsFileClosed{path}));
+    JFS_ASSIGN_OR_RETURN(const ns::Truth closed, port().Read<ns::Truth>(ns::IsFileClosed{path}));
     if (closed.value) return absl::OkStatus();
     Sleep(kSecond / 2);
   }
@@ -192,13 +191,13 @@ absl::Status FileClient::AwaitClosed(const std::string& path) const {
 
 absl::Status FileClient::Truncate(const std::string& path, uint64_t length) {
   Trace(Concat("truncate ", path, " to ", length));
-  JFS_RETURN_IF_ERROR(site_->masters->Do<ns::Truth>(ns::Truncate{path, length, name_}).status());
+  JFS_RETURN_IF_ERROR(port().Do<ns::Truth>(ns::Truncate{path, length, name_}).status());
   return AwaitClosed(path);
 }
 
 absl::Status FileClient::ConcatToNew(const std::string& source, const std::string& target) {
   Trace(Concat("concat ", source, " to ", target));
-  MasterGroup& masters = *site_->masters;
+  MasterGroup& masters = port();
   JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
                        masters.Do<ns::FileStatus>(ns::Create{
                            .path = target, .client_name = name_, .block_size = kFileBlockBytes}));
@@ -209,28 +208,28 @@ absl::Status FileClient::ConcatToNew(const std::string& source, const std::strin
 absl::Status FileClient::Delete(const std::string& path) {
   Trace("delete " + path);
   streams_.erase(path);
-  return site_->masters->Do<ns::Truth>(ns::Delete{path}).status();
+  return port().Do<ns::Truth>(ns::Delete{path}).status();
 }
 
 absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t bytes) const {
   Trace("read " + path);
   const auto answer =
-      site_->masters->Ask([&](auto&) { return MasterGroup::Plan(ns::GetBlockLocations{path}); });
+      port().Ask([&](auto&) { return MasterGroup::Plan(ns::GetBlockLocations{path}); });
   if (answer.ok() && answer->reply.code == ns::Code::kFileNotFound) {
     return absl::NotFoundError("there is no such file");
   }
   JFS_ASSIGN_OR_RETURN(const auto locations, MasterGroup::ValueOf<ns::BlockLocations>(answer));
   return ReadFromAnyServer(
-      *site_, blocks::LocateFile(*answer->manager, 1, locations, answer->reply.server, {}), bytes);
+      *site_, blocks::LocateFile(*answer->manager, ns_, locations, answer->reply.server, {}),
+      bytes);
 }
 
 absl::StatusOr<std::string> FileClient::ReadOldBlock(ns::InodeId file,
                                                      const ns::Block& block) const {
-  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, site_->masters->Ask([](auto&) {
-    return MasterGroup::Plan(ns::GetSafeMode{});
-  }));
+  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer,
+                       port().Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); }));
   const blocks::LocatedBlock located{block, 0,
-                                     answer.manager->MakeToken(1, file, block, /*open=*/false),
+                                     answer.manager->MakeToken(ns_, file, block, /*open=*/false),
                                      answer.manager->Locate(block, {})};
   return ReadFromAnyServer(*site_, {.blocks = {}, .last = located, .last_complete = true},
                            UINT64_MAX);
@@ -238,15 +237,14 @@ absl::StatusOr<std::string> FileClient::ReadOldBlock(ns::InodeId file,
 
 absl::Status FileClient::ReportLengths() const {
   for (const auto& [path, out] : streams_) {
-    JFS_RETURN_IF_ERROR(
-        site_->masters->Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
+    JFS_RETURN_IF_ERROR(port().Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
   }
   return absl::OkStatus();
 }
 
 absl::Status FileClient::CreateSnapshot(const std::string& name) {
   Trace("create snapshot " + name);
-  MasterGroup& masters = *site_->masters;
+  MasterGroup& masters = port();
   JFS_RETURN_IF_ERROR(ReportLengths());
   JFS_RETURN_IF_ERROR(masters.Do(ns::AllowSnapshots{kFilesRoot}).status());
   return masters.Do<ns::NewSnapshot>(ns::CreateSnapshot{kFilesRoot, name}).status();
@@ -254,14 +252,14 @@ absl::Status FileClient::CreateSnapshot(const std::string& name) {
 
 absl::Status FileClient::DeleteSnapshot(const std::string& name) {
   Trace("delete snapshot " + name);
-  return site_->masters->Do(ns::DeleteSnapshot{kFilesRoot, name}).status();
+  return port().Do(ns::DeleteSnapshot{kFilesRoot, name}).status();
 }
 
 absl::Status FileClient::AwaitSnapshotsStored() const {
-  JFS_RETURN_IF_ERROR(site_->masters->Do(ns::AllowSnapshots{kFilesRoot}).status());
+  JFS_RETURN_IF_ERROR(port().Do(ns::AllowSnapshots{kFilesRoot}).status());
   for (int poll = 0; poll < 240; ++poll) {
     JFS_ASSIGN_OR_RETURN(const auto list,
-                         site_->masters->Read<ns::SnapshotList>(ns::ListSnapshots{kFilesRoot}));
+                         port().Read<ns::SnapshotList>(ns::ListSnapshots{kFilesRoot}));
     if (std::ranges::none_of(list.snapshots, &ns::SnapshotList::One::unstored))
       return absl::OkStatus();
     Sleep(kSecond / 4);

@@ -43,6 +43,11 @@ class FileClient {
   // `name` is that of its lease.
   FileClient(const Site* site, std::string name) : site_(site), name_(std::move(name)) {}
 
+  // From now on it works in another namespace than the first, which `port` serves.
+  void UseNamespace(ns::NamespaceId ns, MasterGroup* port) {
+    ns_ = ns;
+    port_ = port;
+  }
   // For the files that it creates from now on.
   void set_key(ns::NewEdek key) { key_ = std::move(key); }
   void set_replication(uint32_t replication) { replication_ = replication; }
@@ -98,6 +103,7 @@ class FileClient {
     blocks::WriteOperation operation = {};
   };
 
+  MasterGroup& port() const { return port_ != nullptr ? *port_ : *site_->masters; }
   void Trace(const std::string& call) const;
   absl::StatusOr<Output> Create(const std::string& path);
   absl::StatusOr<Output> Append(const std::string& path);
@@ -112,6 +118,8 @@ class FileClient {
 
   const Site* const site_;
   const std::string name_;
+  ns::NamespaceId ns_ = 1;
+  MasterGroup* port_ = nullptr;
   std::optional<ns::NewEdek> key_;
   uint32_t replication_ = ns::Create().replication;
   blocks::BlockManager::Writer placement_;

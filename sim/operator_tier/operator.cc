@@ -58,7 +58,8 @@ constexpr struct {
                  {"locality", &MakeLocalityActor},
                  {"metadata", &MakeMetadataActor},
                  {"imports", &MakeImportActor},
-                 {"rogue writers", &MakeRogueWriterActor}};
+                 {"rogue writers", &MakeRogueWriterActor},
+                 {"volumes", &MakeVolumeActor}};
 
 // Returns whether the obstacle of a drain names a captured block that this very server has
 // corrupted.
@@ -184,6 +185,7 @@ class Operator {
   void RecoverUnderWriters();
   void DrainUnderWriter();
   void SearchOrphans();
+  void LoseSecondStore();
 
   World* const world_;
   Probes* const probes_;
@@ -260,7 +262,8 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"recover under writers", mirror, &Operator::RecoverUnderWriters},
           {"drain under a writer", true, &Operator::DrainUnderWriter},
           {"search for orphans", setup_.config.blocks.kind == BlockStoreOptions::Kind::kMap,
-           &Operator::SearchOrphans}};
+           &Operator::SearchOrphans},
+          {"lose the second store", setup_.second_volume, &Operator::LoseSecondStore}};
 }
 
 uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
@@ -385,7 +388,8 @@ void Operator::Perform(uint64_t procedure, uint64_t step) {
 void Operator::RunActors(uint64_t number) {
   Dice swarm(world_, DecisionKey::Of(6004));
   for (uint64_t feature = 1; feature <= std::size(kFeatures); ++feature) {
-    if (!swarm.Percent(30)) continue;
+    const bool drawn = swarm.Percent(30);
+    if (kFeatures[feature - 1].make == &MakeVolumeActor ? !setup_.second_volume : !drawn) continue;
     MayBeginFaults(kMaxSteps * feature + number, 4);
     RunActor(feature, number);
   }
@@ -1268,6 +1272,17 @@ void Operator::SearchOrphans() {
   DrillOrphanSearch(production(), rack_, &dice_, [this] { users_.Work(); });
   users_.ConnectTo(rack_->site());
   book_.AwaitReady(production_);
+}
+
+// The users of the first namespace must not notice, even if the data servers restart meanwhile.
+void Operator::LoseSecondStore() {
+  BlockStore& second = *rack_->site().second_store;
+  second.set_down(true);
+  if (Slips(" and restart the data servers")) ReconfigureDataServers();
+  for (int round = 0; round < 3; ++round, Sleep(kCleanupTime)) users_.Work();
+  users_.Verify();
+  second.set_down(false);
+  faults_.SleepUndisturbed(kCleanupTime);
 }
 
 }  // namespace

@@ -71,7 +71,9 @@ void Rack::StartWithoutStore(Duration time) {
   Sleep(time);
   for (const auto& server : servers_) {
     const std::optional<blocks::DataServerInfo> self = server->DescribeIfCalm();
-    if ((self.has_value() && self->ready) || !empty_store_.objects().empty())
+    // It goes on serving its other volume.
+    const bool ready = self.has_value() && self->ready && site_.second_store == nullptr;
+    if (ready || !empty_store_.objects().empty())
       Violate("blocks", "a data server takes an empty store for that of its cluster");
   }
   site_.store = store;

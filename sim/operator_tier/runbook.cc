@@ -85,6 +85,7 @@ Runbook::Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice*
       kind_(kind),
       setup_(setup),
       store_(world, probes, {.kind = setup.config.blocks.kind}) {
+  second_store_.MoveTo("s3://second/");
   InjectFaultsEverySecond();
 }
 
@@ -160,8 +161,9 @@ Rack* Runbook::AddRack(Deployment* masters) {
                                         .deletes_orphans = true,
                                         .most_orphans_percent = 100,
                                         .bugs = bugs_};
-  racks_.emplace_back(Site{world_, probes_, &store_, nullptr, nullptr, "test", options}, masters,
-                      racks_.size());
+  Site site{world_, probes_, &store_, nullptr, nullptr, "test", options};
+  if (setup_.second_volume) site.second_store = &second_store_;
+  racks_.emplace_back(site, masters, racks_.size());
   AwaitReady(masters);
   return &racks_.back();
 }
@@ -176,7 +178,8 @@ void Runbook::Connect(Rack* rack, Deployment* masters) {
 
 void Runbook::AwaitReady(Deployment* masters) const {
   for (const ns::VolumeInfo& volume : masters->state().volumes()) {
-    if (volume.uri != store_.uri()) (void)masters->Do(ns::MoveVolume{volume.number, store_.uri()});
+    if (volume.uri != store_.uri() && volume.uri != second_store_.uri())
+      (void)masters->Do(ns::MoveVolume{volume.number, store_.uri()});
   }
   Sleep(kSettlingTime);
 }
@@ -271,11 +274,13 @@ Runbook::Backup Runbook::BackUp(Deployment* masters) {
     return masters->history() == nullptr || masters->history()->last() == applied;
   });
   Backup backup{masters->rows(), histories_.Fork(masters->history())};
-  const uint32_t volume = masters->state().volumes().front().number;
+  const std::vector<ns::VolumeInfo> volumes = masters->state().volumes();
   faults_->Await("the hold in the store", [&, held = masters->state().position()] {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
-    return answer.ok() &&
-           HealthOfVolume(answer->manager->servers(), volume).marker_position >= held;
+    return answer.ok() && std::ranges::all_of(volumes, [&](const ns::VolumeInfo& volume) {
+             return HealthOfVolume(answer->manager->servers(), volume.number).marker_position >=
+                    held;
+           });
   });
   return backup;
 }
@@ -341,7 +346,7 @@ void Runbook::CheckMirror(Mirror* mirror) const {
       mirror->service.Read(bucket != nullptr ? bucket->ChooseRetained(draw) : nullptr);
   if (image.fence.last == 0) return;
   histories_.CheckRows("retention", image.fence.last, image.fence.chain, image.rows);
-  CheckObjects("a retained moment", image.rows, store_);
+  if (!setup_.second_volume) CheckObjects("a retained moment", image.rows, store_);
   probes_->Hit(Probe::kMomentsRead);
 }
 

@@ -83,6 +83,7 @@ class Runbook {
   const PlantedBugs bugs_ = setup_.config.options.bugs;
   Histories histories_{bugs_, probes_};
   BlockStore store_;
+  BlockStore second_store_{world_, probes_, {}};
   std::deque<Mirror> mirrors_;
   std::deque<Deployment> deployments_;
   std::deque<Rack> racks_;

@@ -24,6 +24,8 @@ Setup Setup::Choose(World* world, const RunConfig& config) {
   setup.tuned = choose(1, 35, "small buffers");
   setup.dense_faults = choose(2, 15, "dense faults");
   setup.migration = choose(3, 10, "a migration");
+  // A migration needs a cluster with one namespace.
+  setup.second_volume = !setup.migration && choose(4, 25, "a second volume");
   return setup;
 }
 

@@ -21,8 +21,9 @@ struct Setup {
 
   const RunConfig& config;
   bool tuned = false;
-  bool dense_faults = false;  // each cluster has three masters, and most turns meet faults
-  bool migration = false;     // production begins as the copy of an HDFS
+  bool dense_faults = false;   // each cluster has three masters, and most turns meet faults
+  bool migration = false;      // production begins as the copy of an HDFS
+  bool second_volume = false;  // for a second namespace
 };
 
 }  // namespace jfs::sim

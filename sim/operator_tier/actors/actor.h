@@ -90,6 +90,8 @@ std::unique_ptr<Actor> MakeImportActor();
 // Sends data servers requests with wrong stamps, lengths, tokens and packets. Each must be refused,
 // and disturb neither the writer nor its bytes.
 std::unique_ptr<Actor> MakeRogueWriterActor();
+// Keeps files in the second namespace, if there is one. Their bytes must be in its own store.
+std::unique_ptr<Actor> MakeVolumeActor();
 
 }  // namespace jfs::sim
 

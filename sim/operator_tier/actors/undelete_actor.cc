@@ -50,7 +50,7 @@ class UndeleteActor final : public Actor {
       return outcomes;
     });
     JFS_ASSIGN_OR_RETURN(const auto journal, history::KeptJournal::Open(&inspector));
-    JFS_ASSIGN_OR_RETURN(const auto past, ReadPathHistory(journal, "", path_, kMostBytes));
+    JFS_ASSIGN_OR_RETURN(const auto past, ReadPathHistory(journal, "test", path_, kMostBytes));
     if (past.events.empty() || past.events.back().kind != history::PathEvent::Kind::kDeleted)
       return absl::NotFoundError("its history ends with no deletion");
     const history::PathEvent& deletion = past.events.back();

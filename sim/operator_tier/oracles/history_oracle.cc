@@ -30,7 +30,7 @@ void HistoryOracle::OnReply(uint64_t floor, const ClientPorts::Call& call,
   if (query == nullptr) return clients_.WriteCompleted(floor, call.id, reply);
   // The model has neither the slices nor the permissions of a diff.
   if (!std::holds_alternative<ns::DiffSnapshots>(*query))
-    clients_.ReadAnswered({1, call.caller, *query}, reply);
+    clients_.ReadAnswered({call.ns, call.caller, *query}, reply);
   clients_.ReadCompleted(floor, reply);
 }
 
