@@ -41,7 +41,7 @@ SOURCES = {
 # The batches of one round of the sample: arguments, and seeds for about half a CPU second.
 ROUND = [("--tier pipeline", 150), ("--tier operator", 1), ("--tier slots", 40), ("--tier operator", 1), ("", 1),
          ("--tier operator", 1), ("--tier namespace", 4), ("--tier pipeline", 150), ("--tier operator", 1),
-         ("--tier mirror", 40), ("--tier operator", 1), ("--tier retention", 1), ("--tier journal", 20), ("raft", 300)]
+         ("--tier mirror", 40), ("--tier operator", 1), ("--tier operator", 1), ("--tier journal", 20), ("raft", 300)]
 # A mutant that makes one batch take this long counts as killed.
 HANG_CPU_SECONDS = 30
 # Without JFS_MUTANT, no mutant strikes, and each process prints those that would have.

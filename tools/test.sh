@@ -60,8 +60,7 @@ step_simulator() {
   counted_once sample 10000 --tier directory
   counted_once sample 1000 --tier migration
   counted_once sample 2000 --tier slots
-  counted sample 60 --tier retention
-  counted sample 200 --tier operator
+  counted sample 250 --tier operator
   counted fresh_sample 20 --tier operator
   counted fresh_sample 10
   counted_once sample 400000 raft

@@ -99,9 +99,9 @@ bool MustReach(const RunOptions& run, Probe probe) {
     };
     if (run.part == Tier::kMirror)
       return among({kRecoveries, kRecoveriesResumed, kBackfills, kStaleWriters});
-    if (run.part == Tier::kOperator) return probe >= kFirstOperatorProbe;
+    if (run.part == Tier::kOperator)
+      return probe >= kFirstOperatorProbe || (probe >= kFirstSlotProbe && probe <= kWentBack);
     if (run.part == Tier::kSlots) return probe >= kFirstSlotProbe && probe < kFirstOperatorProbe;
-    if (run.part == Tier::kRetention) return probe >= kFirstSlotProbe && probe <= kWentBack;
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
            among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,

@@ -459,8 +459,6 @@ void Cluster::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
   if (!mirror::IsRead(call.request) && raft_oracle_.OlderThanALeader(node)) {
     probes_->Hit(Probe::kStaleWriters);
   }
-  if (config_.node.mirror.load_limits.clone && !mirror::IsRead(call.request))
-    Violate("mirror", "a clone writes");
   const node::JobToken token = call.token;
   const auto caller = [this, node, run] {
     using Caller = Tablestore::Caller;

@@ -148,9 +148,7 @@ void DrawBucketMirror(const Swarm& swarm, RunConfig& config) {
   mirror::UploadLimits& upload = config.node.mirror.upload_limits;
   upload.append_interval = swarm.OneOf(370, {0, 10, 200}) * kMillisecond;
   upload.bucket = {
-      .retention = (alone ? swarm.OneOf(371, {0, 1, 1, 3, 3600})
-                          : swarm.OneOf(371, {0, 3, 15, 3600, 3600})) *
-                   kSecond,
+      .retention = swarm.OneOf(371, {0, 1, 1, 3, 3600}) * kSecond,
       .table_bytes =
           alone ? swarm.OneOf(372, {1, 100, 10'000}) : swarm.OneOf(372, {500, 4'000, 1 << 20}),
       .block_rows = static_cast<uint32_t>(alone ? swarm.OneOf(373, {1, 2, 1024})
@@ -161,12 +159,6 @@ void DrawBucketMirror(const Swarm& swarm, RunConfig& config) {
       .list_after = swarm.OneOf(377, {2, 60}) * kSecond};
   config.node.mirror.load_limits.tables_at_once = static_cast<uint32_t>(swarm.OneOf(378, {1, 4}));
   config.node.mirror.load_limits.slots_at_once = static_cast<uint32_t>(swarm.OneOf(379, {2, 32}));
-  if (!alone && upload.bucket.retention > config.recovery_bound && swarm.Coin(382)) {
-    // The second recovery may go back to before the first.
-    config.losses = 2;
-    config.safety_time = config.later_safety_time = 10 * kSecond;
-    config.node.raft.cached_bytes = 64 << 20;
-  }
   if (!alone) return;
   config.safety_time = swarm.Between(380, 1, 15) * kSecond;
   config.nemesis_interval = swarm.OneOf(381, {100, 500}) * kMillisecond;
@@ -316,7 +308,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   if (swarm.Coin(310)) config.buggify = Buggify(options.seed);
   raft.buggify = config.node.log.buggify = config.node.mirror.upload_limits.buggify =
       config.buggify;
-  const bool whole = !options.part || options.part == Tier::kRetention;
+  const bool whole = !options.part;
   if (options.backend == Backend::kOts) {
     DrawJournal(swarm, config);
   } else if (whole) {
@@ -327,8 +319,7 @@ RunConfig DrawConfig(const RunOptions& options) {
     config.client_timeout = std::max(config.client_timeout, 25 * config.tablestore.latency_high);
   }
   if (options.part) FitToTier(*options.part, swarm.Between(312, 0, UINT64_MAX), &config);
-  if (options.part == Tier::kSlots || options.part == Tier::kRetention ||
-      options.part == Tier::kOperator)
+  if (options.part == Tier::kSlots || options.part == Tier::kOperator)
     DrawBucketMirror(swarm, config);
   if (whole && options.released == nullptr) {
     config.trash = swarm.Between(360, 0, 4) == 0;

@@ -38,15 +38,14 @@ enum class Tier : uint8_t {
   kJournal,
   kPipeline,
   kBucket,
-  kSlots,      // as kMirror, in a bucket
-  kRetention,  // whole clusters with a mirror in a bucket
-  kOperator,   // several clusters, and an operator who follows the manual
+  kSlots,     // as kMirror, in a bucket
+  kOperator,  // several clusters, and an operator who follows the manual
   kDirectory,
   kMigration,
 };
-inline constexpr std::array<std::string_view, 14> kTierNames = {
-    "raft",     "cluster", "ots",   "mixed",     "namespace", "mirror",    "journal",
-    "pipeline", "bucket",  "slots", "retention", "operator",  "directory", "migration"};
+inline constexpr std::array<std::string_view, 13> kTierNames = {
+    "raft",     "cluster", "ots",   "mixed",    "namespace", "mirror",   "journal",
+    "pipeline", "bucket",  "slots", "operator", "directory", "migration"};
 constexpr std::string_view NameOf(Tier tier) { return kTierNames[static_cast<size_t>(tier)]; }
 
 // What the caller decides about a run. Everything else follows from the seed.

@@ -10,7 +10,6 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/history/deleted_rows.h"
-#include "core/mirror/bucket/bucket_inspector.h"
 #include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
@@ -50,20 +49,8 @@ void HistoryChore::Do(uint64_t, Dice* dice) {
         if (outcome.kind == ots::Outcome::Kind::kDone) return std::move(outcome.body);
         return absl::UnavailableError(ots::FormatOutcome(outcome));
       });
-  mirror::BucketInspector objects([&](const std::vector<mirror::ObjectRequest>& requests) {
-    std::vector<mirror::ObjectOutcome> outcomes;
-    outcomes.reserve(requests.size());
-    // Hundreds of requests follow each other, so most must succeed.
-    for (const mirror::ObjectRequest& request : requests) {
-      outcomes.push_back(outcomes.empty() ? std::get<mirror::ObjectOutcome>(Ask(request, dice))
-                                          : setting_.service->bucket()->Look(request));
-    }
-    return outcomes;
-  });
-  mirror::Inspector* inspector = &tables;
-  if (setting_.service->bucket() != nullptr) inspector = &objects;
   const absl::Status read = history::KeptJournal::Read(
-      inspector, [&](const history::KeptJournal& journal) { return Inquire(journal, path); },
+      &tables, [&](const history::KeptJournal& journal) { return Inquire(journal, path); },
       [&] {
         Sleep(300 * kMillisecond);
         return ++attempts < 3 && !setting_.stopping;

@@ -332,6 +332,8 @@ void Deployment::CheckCost(const Process& master) {
 
 void Deployment::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
   Process* const master = &process(node);
+  if (master->config().mirror.load_limits.clone && !mirror::IsRead(call.request))
+    Violate("mirror", "a clone writes");
   const auto caller = [this, master, run] {
     using enum Tablestore::Caller;
     if (!master->running() || master->run() != run) return kDead;

@@ -214,6 +214,9 @@ Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, 
     if (target.position.has_value() || target.time.has_value())
       probes_->Hit(clone ? Probe::kClones : Probe::kWentBack);
     CheckLoaded(masters->history());
+    const uint64_t last = masters->state().recovery().source.last;
+    if (target.position.has_value() && last != mirror::SequenceOf(*target.position))
+      Violate("recovery", "it has loaded another position than its target");
     return masters;
   }
   if (!target.time.has_value()) Violate("procedure", "a retained state cannot be loaded");

@@ -32,13 +32,7 @@ bool StaysInWindow(const ns::LoadRows& chunk) {
 void CheckRecovered(const Generation& racer, const Generation& lost, const BlockStore& store,
                     Probes* probes) {
   const uint64_t last = racer.cluster().history().state().recovery().source.last;
-  const mirror::LoadLimits& asked = racer.cluster().config().node.mirror.load_limits;
-  if (!asked.target.position.has_value()) {
-    CheckNothingMirroredIsLost(last, lost);
-  } else if (last != mirror::SequenceOf(*asked.target.position)) {
-    Violate("recovery", absl::StrCat("recovered at ", last, " instead of ",
-                                     mirror::PositionText(*asked.target.position)));
-  }
+  CheckNothingMirroredIsLost(last, lost);
   if (lost.cluster().journal() != nullptr) probes->Hit(Probe::kMovesToRaft);
   const kv::MemoryStore::Map expected = lost.cluster().history().MirroredRowsAt(last);
   const kv::MemoryStore::Map found = racer.cluster().history().MirroredRows();
@@ -63,7 +57,7 @@ void CheckRecovered(const Generation& racer, const Generation& lost, const Block
       if (chunk == nullptr) continue;
       const bool new_leader = terms.insert(history.at(index).term).second;
       if (new_leader && in_window) probes->Hit(Probe::kWindowsRepeated);
-      in_window = !racer.cluster().config().node.mirror.bucket && StaysInWindow(*chunk);
+      in_window = StaysInWindow(*chunk);
     }
   }
   if (terms.size() > 1) probes->Hit(Probe::kRecoveriesResumed);

@@ -202,9 +202,7 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     if (leads && mirrored == ns::MirrorState::kOn) {
       const node::MirrorStatus mirror = process.node().mirror_status();
       // Everything must be applied as well, so that no more calls follow.
-      if (!mirror.synced ||
-          (!config_.node.mirror.bucket && mirror.upload->applied < mirror.upload->mirrored))
-        return false;
+      if (!mirror.synced || mirror.upload->applied < mirror.upload->mirrored) return false;
     }
   }
   return maintenance_.idle() && data_path_.FindUnrest().empty();

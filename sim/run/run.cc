@@ -22,7 +22,6 @@
 #include "sim/directory_tier/directory_run.h"
 #include "sim/migration_tier/migration_run.h"
 #include "sim/mirror_store/mirror_service.h"
-#include "sim/mirror_store/slot_oracles.h"
 #include "sim/mirror_tier/mirror_run.h"
 #include "sim/namespace_tier/namespace_run.h"
 #include "sim/operator_tier/operator.h"
@@ -53,19 +52,14 @@ class Run {
         hooks_(hooks),
         result_(result),
         world_(config.options.seed, config.faults, trace, hooks.timeline),
-        service_(&world_, &result->probes, config.tablestore, config.node.mirror.bucket),
+        service_(&world_, &result->probes, config.tablestore, /*in_bucket=*/false),
         store_(&world_, &result->probes, config.blocks) {
-    if (store_.files() != nullptr && service_.bucket() != nullptr)
-      service_.bucket()->UseDirectory();
-    if (store_.bucket() != nullptr && service_.bucket() != nullptr) service_.bucket()->UseS3();
     for (const Branch branch : config.options.branches) world_.AddBranch(branch);
     if (config.options.schedule) world_.director().Replay(*config.options.schedule);
   }
 
   void Go() {
-    if (config_.losses > 0 || config_.begins_with_raft || config_.backfill_after > 0 ||
-        service_.bucket() != nullptr)
-      WatchFence();
+    if (config_.losses > 0 || config_.begins_with_raft || config_.backfill_after > 0) WatchFence();
     world_.director().BeginPhase(RunPhase::kStart);
     const ShrunkKnobs knobs(&world_, &result_->probes);
     Begin(config_.begins_with_raft ? Backend::kRaft : config_.options.backend);
@@ -75,7 +69,6 @@ class Run {
     if (config_.options.bugs.Has(PlantedBug::kCanary)) {
       Violate("canary", "planted: proves that failures are reported");
     }
-    if (Draw(23, 0, 2) == 0) Clone();
     for (int loss = 0; loss < config_.losses; ++loss) {
       const RunPhase phase = loss == 0 ? RunPhase::kLoss : RunPhase::kSecondLoss;
       if (!current_->Settled() || !Uploading()) break;
@@ -130,9 +123,7 @@ class Run {
     SealOracle oracle(quiet * (1'000'000 - kMaxClockRatePpm) / 1'000'000);
     service_.WatchFence([this, oracle](const mirror::Fence& fence) mutable {
       oracle.AfterChange(world_.now(), fence);
-      if (service_.bucket() == nullptr) return CheckBackfill(service_.tablestore(), fence);
-      CheckNewSlot(*service_.bucket(), world_.now(),
-                   config_.node.mirror.upload_limits.bucket.retention);
+      CheckBackfill(service_.tablestore(), fence);
     });
   }
 
@@ -160,7 +151,6 @@ class Run {
       next_tree_ = world_.now() + kTreeInterval;
       current_->cluster().history().CheckTree();
       CheckContents();
-      CheckRetained();
     }
     if (search_history_.size() >= kSearchOperations) current_->StopSearching();
     CallHooks();
@@ -191,27 +181,6 @@ class Run {
     for (const auto& [name, died] : objects.dead) {
       if (mirrored.needed.contains(name)) result_->probes.Hit(Probe::kDeathsWithheld);
     }
-  }
-
-  // Returns a retained slot, and the cluster that has had its state. Both are null if there is
-  // none.
-  std::pair<const mirror::Fence*, Generation*> ChooseRetained() {
-    if (service_.bucket() == nullptr || !current_->Settled() || !Uploading()) return {};
-    owners_[current_->cluster().history().state().position().lineage()] = current_;
-    const mirror::Fence* const slot =
-        service_.bucket()->ChooseRetained(Draw(world_.now().value, 0, UINT32_MAX));
-    if (slot == nullptr || slot->last == 0 || !owners_.contains(slot->lineage)) return {};
-    return {slot, owners_[slot->lineage]};
-  }
-
-  // Each retained moment has the tree of that moment, with all its data.
-  void CheckRetained() {
-    const auto [slot, owner] = ChooseRetained();
-    if (slot == nullptr) return;
-    const MirrorImage image = service_.Read(slot);
-    CompareRows("retention", owner->cluster().history().MirroredRowsAt(slot->last), image.rows);
-    CheckObjects("a retained moment", image.rows, store_);
-    result_->probes.Hit(Probe::kMomentsRead);
   }
 
   // Uploads that no master ever heard of stay in the store. So do objects whose deletion was late.
@@ -312,31 +281,6 @@ class Run {
 
   // ---- The loss of a cluster, and the recovery ----
 
-  // Aims `recovering` at a retained moment, if the floor cannot pass that during the recovery.
-  // Returns the cluster whose state is to be loaded, or null.
-  Generation* ChooseTarget(node::MirrorConfig* recovering) {
-    const auto [slot, owner] = ChooseRetained();
-    if (slot == nullptr || recovering->upload_limits.bucket.retention < config_.recovery_bound)
-      return nullptr;
-    recovering->load_limits.target.position = mirror::PositionOf(slot->lineage, slot->last);
-    return owner;
-  }
-
-  // A clone loads an earlier moment, while the cluster goes on.
-  void Clone() {
-    node::MirrorConfig cloning = config_.node.mirror;
-    cloning.upload = cloning.wait = false;
-    cloning.recovery = cloning.load_limits.clone = true;
-    const Generation* const source = ChooseTarget(&cloning);
-    if (source == nullptr) return;
-    Generation* const clone = Add(cloning);
-    clone->cluster().history().RecoverFrom(&source->cluster().history());
-    clone->Start();
-    AwaitRecovery(clone, *source);
-    result_->probes.Hit(Probe::kClones);
-    clone->Destroy();
-  }
-
   void LoseAndRecover() {
     Generation* const lost = current_;
     result_->probes.Hit(Probe::kFullLosses);
@@ -353,15 +297,11 @@ class Run {
     node::MirrorConfig recovering = config_.node.mirror;
     recovering.upload = recovering.wait = false;
     recovering.recovery = true;
-    const Generation* source =
-        Draw(6, 0, 2) > 0 && fate != kLivesOn ? ChooseTarget(&recovering) : nullptr;
-    result_->probes.Hit(Probe::kWentBack, source != nullptr ? 1 : 0);
-    if (source == nullptr) source = lost;
     std::vector<Generation*> racers;
     const uint64_t count = Draw(2, 0, 3) == 0 ? 2 : 1;
     for (uint64_t i = 0; i < count; ++i) {
       racers.push_back(Add(recovering));
-      racers.back()->cluster().history().RecoverFrom(&source->cluster().history());
+      racers.back()->cluster().history().RecoverFrom(&lost->cluster().history());
     }
     if (fate == kLivesOn) {
       RecoverTooEarly(lost, racers);
@@ -370,7 +310,7 @@ class Run {
       for (Generation* racer : racers) racer->Start();
     }
     current_ = racers.front();
-    for (Generation* racer : racers) AwaitRecovery(racer, *source);
+    for (Generation* racer : racers) AwaitRecovery(racer, *lost);
     if (fate == kSleeps) {
       lost->WakeUp();
       result_->probes.Hit(Probe::kSleepersWoken);
@@ -421,7 +361,6 @@ class Run {
                                  kTablestoreLate, kTablestoreLost, kTablestorePartial}) {
       if (world_.Possible(kind)) return true;
     }
-    if (service_.bucket() != nullptr && world_.Possible(kTablestoreSlow)) return true;
     // These are rare, and excuse a seal only if they have struck lately.
     const Schedule past = world_.director().Recorded();
     return std::any_of(past.incidents.begin(), past.incidents.end(), [&](const Incident& one) {
@@ -605,7 +544,6 @@ class Run {
     }
     current_->cluster().history().CheckTree();
     CheckContents();
-    CheckRetained();
     current_->data_path().CheckAtRest();
     CountUseless();
     for (const NodeId node : healed) {
@@ -671,7 +609,6 @@ class Run {
   // All clusters are kept, because their events may still be in the queue.
   std::vector<std::unique_ptr<Generation>> generations_;
   Generation* current_ = nullptr;
-  std::map<uint64_t, Generation*> owners_;  // of the mirror in a bucket, by lineage
   std::vector<SearchOperation> search_history_;
   Micros next_tree_;
 };
@@ -707,9 +644,8 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
 
 RunResult RunSeed(const RunOptions& options, std::ostream* trace, const RunHooks& hooks) {
   const RunConfig config = DrawConfig(options);
-  // Those tiers are clusters.
-  if (options.part && options.part != Tier::kJournal && options.part != Tier::kRetention)
-    return RunPart(config, trace, hooks);
+  // That tier runs clusters.
+  if (options.part && options.part != Tier::kJournal) return RunPart(config, trace, hooks);
   RunResult result;
   result.config = config.ToString();
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";

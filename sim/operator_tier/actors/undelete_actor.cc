@@ -37,16 +37,25 @@ class UndeleteActor final : public Actor {
              !cluster.masters.state().deletes_pending();
     });
     Undelete(cluster, *bucket, /*may_be_unknown=*/false);
+    const absl::StatusOr<ns::FileRecord> whole = FindDeleted(*bucket);
+    const absl::StatusOr<ns::FileRecord> disturbed = FindDeleted(*bucket, dice->Between(0, 30));
+    if (whole.ok() &&
+        (disturbed.ok() ? disturbed->id != whole->id : !absl::IsUnavailable(disturbed.status())))
+      Violate("history", "a failed request changes the history: " + MessageOf(disturbed.status()));
   }
 
  private:
-  absl::StatusOr<ns::FileRecord> FindDeleted(const MirrorBucket& bucket) const {
+  // The request with the number `failing` fails.
+  absl::StatusOr<ns::FileRecord> FindDeleted(const MirrorBucket& bucket,
+                                             uint64_t failing = UINT64_MAX) const {
     constexpr uint64_t kMostBytes = 1 << 30;
     mirror::BucketInspector inspector([&](const std::vector<mirror::ObjectRequest>& requests) {
       std::vector<mirror::ObjectOutcome> outcomes;
       outcomes.reserve(requests.size());
       for (const mirror::ObjectRequest& request : requests)
-        outcomes.push_back(bucket.Look(request));
+        outcomes.push_back(failing-- == 0
+                               ? mirror::ObjectOutcome{.kind = mirror::ObjectOutcome::Kind::kFailed}
+                               : bucket.Look(request));
       return outcomes;
     });
     JFS_ASSIGN_OR_RETURN(const auto journal, history::KeptJournal::Open(&inspector));
