@@ -21,6 +21,10 @@ class LeaderClient : public Masters {
     net::HostPort address;
     net::MasterSet announced;
   };
+  // For MasterSelector::Options::retry_timeout. A replaced cluster with a synchronous mirror asks
+  // for retries as long as it cannot reach that mirror, so it can be neither ranked nor waited for.
+  static constexpr Duration kRetryTimeout = 5 * kSecond;
+
   // Returns who has answered the last successful call.
   virtual std::optional<Leader> last_leader() = 0;
   // Returns a client that calls only this address, and neither reads nor changes the list.

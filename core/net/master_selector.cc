@@ -34,11 +34,13 @@ bool MasterSelector::FollowLeader() {
   std::vector<HostPort> addresses = options_.masters->addresses();
   if (addresses.front() != leader) return false;
   options_.addresses = std::move(addresses);
+  retrying_since_ = kNever;
   current_ = 0;
   return true;
 }
 
 void MasterSelector::FailOver(Micros now) {
+  retrying_since_ = kNever;
   if (failures_ == 0) failing_since_ = now;
   std::vector<HostPort>& addresses = options_.addresses;
   if (options_.masters != nullptr) {
@@ -55,7 +57,18 @@ void MasterSelector::FailOver(Micros now) {
   ++failures_;
 }
 
+bool MasterSelector::OnRetry(Micros now) {
+  retrying_since_ = std::min(retrying_since_, now);
+  if (options_.retry_timeout == 0 || address_count() == 1 ||
+      now < retrying_since_ + options_.retry_timeout)
+    return false;
+  // This master is alive, so those that were removed or are avoided get no turn.
+  failing_since_ = now;
+  return true;
+}
+
 void MasterSelector::OnServed() {
+  retrying_since_ = kNever;
   liveness_.OnServed(current());
   if (std::exchange(failures_, 0) > 0 && options_.masters != nullptr)
     options_.masters->NoteLeader(current());

@@ -21,6 +21,9 @@ class MasterSelector {
     std::shared_ptr<MasterList> masters = nullptr;
     Duration backoff_base = 50 * kMillisecond, backoff_max = 2 * kSecond;
     Duration ping_interval = kSecond;  // see LivenessCheck
+    // A client tries the other addresses once a master has asked it to retry for this long. 0:
+    // never.
+    Duration retry_timeout = 0;
   };
 
   // `seed` is for the jitter of backoffs.
@@ -40,6 +43,8 @@ class MasterSelector {
   void FailOver(Micros now);
   // current() has served a call.
   void OnServed();
+  // current() has asked for a retry. Returns true if the client should fail over instead.
+  bool OnRetry(Micros now);
   // Returns the pause before retry number `n`: exponential, times a factor from 0.5 to 1.5.
   Duration Backoff(uint32_t n);
 
@@ -56,6 +61,7 @@ class MasterSelector {
   uint32_t failures_ = 0;  // in a row, without a response in between
   uint64_t failovers_ = 0;
   Micros failing_since_, not_before_;
+  Micros retrying_since_ = kNever;
 };
 
 }  // namespace jfs::net

@@ -16,6 +16,7 @@ constexpr size_t kMostIdleClients = 32;
 
 MasterClient::MasterClient(rpc::IpcClient::Options options) : options_(std::move(options)) {
   options_.give_up_after = std::min(options_.give_up_after, kCallTimeout);
+  options_.retry_timeout = kRetryTimeout;
 }
 
 std::optional<MasterClient::Leader> MasterClient::last_leader() {

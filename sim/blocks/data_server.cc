@@ -201,8 +201,10 @@ void DataServer::Main() {
   predecessors_ = {};
   if (site_->network != nullptr) {
     const auto list = std::make_shared<net::MasterList>(site_->network->addresses());
-    client_ = std::make_unique<MasterClient>(site_->world, site_->network, dice_.Next(),
-                                             net::MasterSelector::Options{.masters = list});
+    client_ = std::make_unique<MasterClient>(
+        site_->world, site_->network, dice_.Next(),
+        net::MasterSelector::Options{.masters = list,
+                                     .retry_timeout = MasterClient::kRetryTimeout});
   }
   while (node_ == nullptr) {
     auto opened = blocks::DataNode::Open(this, disks, this, stores, site_->options, caches);

@@ -72,7 +72,8 @@ absl::StatusOr<MasterGroup::Answer> CallMasters(World* world, net::MasterSelecto
     std::optional<node::ClientReply>& reply = attempt.slot->reply;
     if (reply.has_value() && call.list != nullptr)
       call.list->Learn(announced, /*served=*/reply->outcome == kReply);
-    if (!reply.has_value() || reply->outcome == kNotLeader || reply->outcome == kUnknown) {
+    if (!reply.has_value() || reply->outcome == kNotLeader || reply->outcome == kUnknown ||
+        (reply->outcome != kReply && selector->OnRetry(world->now()))) {
       selector->FailOver(world->now());
     } else if (reply->outcome != kReply) {
       Sleep(selector->Backoff(++retries));

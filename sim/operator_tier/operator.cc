@@ -500,6 +500,8 @@ void Operator::WorkBeside(Deployment* other) {
   rack_->SetFormerSite(other);
   if (slips_.Percent(70)) rack_->CutPower(kSecond);
   faults_.SleepUndisturbed(kCleanupTime);
+  // They first have to give up on masters that wait for their mirror.
+  if (other->masters().front()->config().mirror.wait) faults_.SleepUndisturbed(kCleanupTime);
   users_.Work();
   rack_->SetFormerSite(nullptr);
 }

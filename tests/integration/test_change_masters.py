@@ -284,6 +284,24 @@ def test_a_data_server_stays_with_the_owner(check, work, pool):
     check.succeeds("the owner takes a file", pool.jindo("fs", "-put", pool.conf("a"), "/file", at="b"))
 
 
+def test_a_data_server_leaves_a_cluster_that_waits_for_its_mirror(check, work, pool):
+    (work / "mirror").mkdir()
+    pool.settings = [f"namespace.mirror.uri=file://{work}/mirror", "namespace.mirror.wait=true"]
+    pool.form("a")
+    pool.start_data_server("ab")
+    pool.jindo("jfs", "-backup", work / "backup").must()
+    (work / "mirror").rename(work / "unmounted")
+    shutil.rmtree(work / "unmounted")
+    with spawn(*pool.command("fs", "-mkdir", "/unmirrored")) as waiting:
+        pool.settings = [f"namespace.mirror.uri=file://{work}"]
+        pool.configure("b", f"jfs.namespace.server.rpc-address={pool.clients('b')}")
+        run(pool.bin / "namespaced", "--conf", pool.conf("b"), "--restore", work / "backup").must()
+        pool.start("b")
+        wait_for("the data server to reach the restored cluster", lambda: pool.jindo("jfs", "-report", at="b").ok, 60)
+        waiting.kill()
+    check.succeeds("it takes a file", pool.jindo("fs", "-put", pool.conf("a"), "/file", at="b"))
+
+
 def test_a_peer_port_that_is_taken(check, pool):
     pool.form("ab")
     leader = pool.leader()

@@ -35,9 +35,10 @@ std::string RandomClientId() {
 
 IpcClient::IpcClient(Options options)
     : options_(std::move(options)),
-      selector_({options_.addresses, options_.pinned ? nullptr : options_.masters,
-                 options_.backoff_base, options_.backoff_max, options_.ping_interval},
-                RandomSeed()) {
+      selector_(
+          {options_.addresses, options_.pinned ? nullptr : options_.masters, options_.backoff_base,
+           options_.backoff_max, options_.ping_interval, options_.retry_timeout},
+          RandomSeed()) {
   if (options_.client_id.empty()) options_.client_id = RandomClientId();
   CHECK_EQ(options_.client_id.size(), size_t{16});
 }
@@ -272,6 +273,8 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
         absl::DataLossError(Concat("answer to call ", response.call_id, ", which was not asked")));
   }
   if (response.error.has_value() && response.error->exception_class == kRetriableException) {
+    if (selector_.OnRetry(net::EventLoop::Now()))
+      return FailOver(absl::UnavailableError(response.error->message));
     Pending& call = it->second;
     call.sent = false;
     ++unsent_;

@@ -60,6 +60,7 @@ class IpcClient {
     std::shared_ptr<net::MasterList> masters = nullptr;
     bool pinned = false;
     Duration ping_interval = kSecond;  // see LivenessCheck
+    Duration retry_timeout = 0;        // see net::MasterSelector
   };
 
   struct Result {
