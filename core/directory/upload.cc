@@ -41,9 +41,11 @@ absl::Status FileUpload::Advance(uint64_t bytes) {
 }
 
 absl::Status FileUpload::Complete(uint64_t bytes, uint32_t crc32c) {
+  const bool began_early = temporary_ != nullptr;
   absl::Status stored = Store(bytes, crc32c);
-  if (absl::IsNotFound(stored)) {
+  if (absl::IsNotFound(stored) || (began_early && absl::IsUnavailable(stored))) {
     // Another server took the temporary file for a left-over, or somebody removed an empty folder.
+    // Or the file server has lost that file in a restart, possibly hours ago.
     temporary_.reset();
     directory_->ForgetFolders();
     stored = Store(bytes, crc32c);

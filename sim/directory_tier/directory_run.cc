@@ -219,6 +219,19 @@ class DirectoryRun {
     return deleted;
   }
 
+  // The file server restarts while a block is being written.
+  void CheckInterruptedUpload(directory::Store* store) {
+    const auto content = std::make_shared<std::string>("twelve bytes");
+    replicas_.push_back({content});
+    const auto upload =
+        store->StartUpload("interrupted", {static_cast<int>(replicas_.size() - 1), "a replica"});
+    ExpectOk(upload->Advance(dice_.Between(0, kContentBytes)));
+    files_.CutPower();
+    ExpectOk(upload->Complete(kContentBytes, Crc32c(*content)));
+    if (files_.Find("interrupted")->durable != *content)
+      Violate("directory", "an interrupted upload stores other bytes");
+  }
+
   void CheckAtRest(Process* process) {
     Sleep((directory::kLeftOverSeconds + 60) * kSecond);
     if (!is_mirror_) ExpectOk(process->store->Start());
@@ -229,6 +242,7 @@ class DirectoryRun {
     ExpectOk(List(process, /*page=*/2));
     const FileSystem::InodePtr folder = files_.Find(directory::kTemporaryFolder);
     if (folder != nullptr && !folder->entries.empty()) Violate("garbage", "a temporary file stays");
+    if (!is_mirror_ && files_.options().share) CheckInterruptedUpload(process->store.get());
   }
 
   World* const world_;
