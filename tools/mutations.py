@@ -31,7 +31,7 @@ Status JfsIgnore(Status status, int number) { return !status.ok() && JfsMutant(n
 NOT_CODE = re.compile(r"""//.*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\\n])'""")
 # Switches of the simulator, logs and metrics decide nothing in production.
 EXEMPT = re.compile(r"PlantedBug|Buggify|\b(Log|Count|reserve)\(")
-CALL = re.compile(r"[;{})]\s+(?!(?:if|for|while|switch|return|static_assert|[A-Z_]+)\b)((?:\w|::|\.|->|\(\))+\()")
+CALL = re.compile(r"[;{})]\s+(?!(?:if|for|while|switch|return|static_assert|[A-Z_]+)\b|\.)((?:\w|::|\.|->|\(\))+\()")
 
 
 def outline(code, start, ends):
@@ -74,7 +74,8 @@ def find_sites(source):
     for match in CALL.finditer(code):
         statement = outline(code, match.start(1), ";{")
         end = match.start(1) + len(statement)
-        if code[end - 1:end + 1] == ");" and " " not in statement:
+        in_loop_header = re.search(r"\bfor \([^;{]*;\s*$", code[code.rfind("\n", 0, match.start()):match.start(1)])
+        if code[end - 1:end + 1] == ");" and " " not in statement and not in_loop_header:
             sites.append(Site(match.start(1), end, "call skipped"))
     return sorted(site for site in sites if not EXEMPT.search(code[site.start:site.end]))
 

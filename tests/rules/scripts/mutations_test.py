@@ -18,7 +18,8 @@ class MutationsTest(unittest.TestCase):
 
     def test_leaves_out_what_decides_nothing_or_would_not_compile(self):
         for source in ["// if (a) b();", 'x = "if (a)";', "if (auto p = f()) {}", "return a && b ? c : d;", "{ Lock lock(m); }",
-                       "{ CHECK(a); }", "{ env->Log(a); }", "if (bugs.Has(PlantedBug::kOne)) {}"]:
+                       "{ CHECK(a); }", "{ env->Log(a); }", "if (bugs.Has(PlantedBug::kOne)) {}",
+                       "\nfor (; at->Valid(); ++i) {}", "return Reader(a)\n    .Scan(b);"]:
             self.assertEqual(sites_of(source), [], source)
 
     def test_mutants_nest(self):
