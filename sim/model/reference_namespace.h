@@ -58,6 +58,8 @@ class ReferenceNamespace {
   Outcome Read(const ns::ReadRequest& request) const;
   Outcome Read(uint64_t version, const ns::ReadRequest& request) const;
 
+  // A restore gives its backup the newest cluster version, without a command.
+  void Upgrade() { state_.version = state_.limits.version = ns::kNewestVersion; }
   // Forgets all versions before this one, but never the newest.
   void Forget(uint64_t version);
 

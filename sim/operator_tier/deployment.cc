@@ -34,6 +34,7 @@ Deployment::Deployment(World* world, Probes* probes, const FaultPeriods* faults,
   node::Config& config = options_.config;
   setup.Tune(&config);
   if (setup.second_volume) config.namespaces.emplace_back(kSecondNamespace);
+  if (setup.unfinalized && number == 0) config.limits.version = ns::kVersion040;
   config.bugs = bugs_;
   if (journal) config.journal = {.lease = 3 * kSecond, .look_interval = kSecond / 2};
   config.raft.heartbeat_interval = 250 * kMillisecond;

@@ -115,6 +115,9 @@ class Operator {
   void MayBeginFaults(uint64_t number, uint64_t percent);
   void BeginFaults(uint64_t number);
   Production production() { return {*production_, rack_->site(), faults_, clock_stepped_}; }
+  bool IsFinalized() const {
+    return !setup_.unfinalized || production_->state().cluster_version() == ns::kNewestVersion;
+  }
   void MoveIn();
   void WorkAndNoteMoment();
   void CheckSpaceReturns();
@@ -186,6 +189,7 @@ class Operator {
   void DrainUnderWriter();
   void SearchOrphans();
   void LoseSecondStore();
+  void Finalize();
 
   World* const world_;
   Probes* const probes_;
@@ -263,7 +267,8 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"drain under a writer", true, &Operator::DrainUnderWriter},
           {"search for orphans", setup_.config.blocks.kind == BlockStoreOptions::Kind::kMap,
            &Operator::SearchOrphans},
-          {"lose the second store", setup_.second_volume, &Operator::LoseSecondStore}};
+          {"lose the second store", setup_.second_volume, &Operator::LoseSecondStore},
+          {"finalize the upgrade", setup_.unfinalized, &Operator::Finalize}};
 }
 
 uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
@@ -341,6 +346,7 @@ void Operator::Step(uint64_t number) {
   do {
     next = choice.Between(1, procedures.size());
   } while (!procedures[next - 1].possible);
+  if (!IsFinalized() && choice.Percent(35)) next = NumberOf(&Operator::Finalize);
   MayBeginFaults(number, 10);
   Perform(next, number);
 }
@@ -386,6 +392,8 @@ void Operator::Perform(uint64_t procedure, uint64_t step) {
 }
 
 void Operator::RunActors(uint64_t number) {
+  // Their oracles would find the defects that the rules of the last release keep.
+  if (!IsFinalized()) return;
   Dice swarm(world_, DecisionKey::Of(6004));
   for (uint64_t feature = 1; feature <= std::size(kFeatures); ++feature) {
     const bool drawn = swarm.Percent(30);
@@ -1285,6 +1293,16 @@ void Operator::LoseSecondStore() {
   users_.Verify();
   second.set_down(false);
   faults_.SleepUndisturbed(kCleanupTime);
+}
+
+// Files stay open, and snapshots unstored, while the rules change.
+void Operator::Finalize() {
+  faults_.Await("-finalizeUpgrade", [&] {
+    return production().Manager()->CheckVersions().ok() &&
+           production_->Do(ns::FinalizeUpgrade{}).ok();
+  });
+  if (!IsFinalized()) Violate("upgrade", "a finalized cluster keeps its version");
+  users_.Work();
 }
 
 }  // namespace

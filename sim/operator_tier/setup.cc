@@ -26,6 +26,7 @@ Setup Setup::Choose(World* world, const RunConfig& config) {
   setup.migration = choose(3, 10, "a migration");
   // A migration needs a cluster with one namespace.
   setup.second_volume = !setup.migration && choose(4, 25, "a second volume");
+  setup.unfinalized = choose(5, 15, "an unfinalized upgrade");
   return setup;
 }
 

@@ -24,6 +24,7 @@ struct Setup {
   bool dense_faults = false;   // each cluster has three masters, and most turns meet faults
   bool migration = false;      // production begins as the copy of an HDFS
   bool second_volume = false;  // for a second namespace
+  bool unfinalized = false;    // production begins with the rules of the last release
 };
 
 }  // namespace jfs::sim

@@ -105,6 +105,7 @@ void CommittedHistory::AdoptRows(const kv::MemoryStore::Map& rows) {
     for (const ns::Operation& step : steps)
       model_.Apply({.commands = {{1, Superuser(), {}, step}}});
   }
+  model_.Upgrade();
   adopted_at_ = last();
   Describe(&entries_.back());
   CheckTree();
