@@ -13,6 +13,7 @@
 #include "core/base/codec.h"
 #include "core/base/hash.h"
 #include "sim/campaign/failure.h"
+#include "sim/campaign/fault_matrix.h"
 #include "sim/campaign/fork_pool.h"
 #include "sim/campaign/splitter.h"
 
@@ -50,9 +51,10 @@ std::string Encode(const Record& record) {
   out.U64(result.fingerprint);
   out.U64(record.run_micros);
   out.U64(result.probes.overlaps().size());
-  for (const auto& [procedure, fault] : result.probes.overlaps()) {
+  for (const auto& [procedure, fault, mirror] : result.probes.overlaps()) {
     out.Bytes(procedure);
     out.Bytes(fault);
+    out.Bytes(mirror);
   }
   for (const std::string& pair : result.probes.pairs()) out.Bytes(pair);
   return bytes;
@@ -72,7 +74,8 @@ Record DecodeRecord(const std::string& bytes) {
   record.run_micros = in.U64();
   for (uint64_t left = in.U64(); left > 0 && in.ok(); --left) {
     const std::string procedure(in.Bytes());
-    result.probes.HitOverlap({procedure, std::string(in.Bytes())});
+    const std::string fault(in.Bytes());
+    result.probes.HitOverlap({procedure, fault, std::string(in.Bytes())});
   }
   while (in.ok() && !in.rest().empty()) result.probes.HitPair(std::string(in.Bytes()));
   return record;
@@ -80,13 +83,9 @@ Record DecodeRecord(const std::string& bytes) {
 
 void ReportOverlaps(const std::set<Probes::Overlap>& overlaps, std::ostream& out) {
   if (overlaps.empty()) return;
-  std::set<std::string> procedures, faults;
-  for (const auto& [procedure, fault] : overlaps) {
-    procedures.insert(procedure);
-    faults.insert(fault);
-  }
-  out << absl::StreamFormat("%14d  different pairs of a procedure and a fault, of %d x %d\n",
-                            overlaps.size(), procedures.size(), faults.size());
+  const FaultMatrix matrix(overlaps);
+  out << absl::StreamFormat("%14d  different pairs of a procedure and a fault, of %d possible\n",
+                            matrix.CountMet(), matrix.CountPossible());
 }
 
 bool MustReach(const RunOptions& run, Probe probe) {

@@ -10,6 +10,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/hash.h"
+#include "sim/campaign/fault_matrix.h"
 #include "sim/campaign/mutant_list.h"
 #include "sim/explain/page.h"
 
@@ -34,7 +35,7 @@ bool ParseLedgerRecord(const std::vector<std::string>& fields, Ledger* ledger) {
   };
   const auto number = [&](size_t i, uint64_t* out) { return absl::SimpleAtoi(fields[i], out); };
   if (is("next", 2)) return number(1, &ledger->next_seed);
-  if (is("met", 3)) return ledger->overlaps.emplace(fields[1], fields[2]).second;
+  if (is("met", 4)) return ledger->overlaps.insert({fields[1], fields[2], fields[3]}).second;
 
   const std::optional<Tier> tier = fields.size() > 1 ? FindTier(fields[1]) : std::nullopt;
   if (!tier.has_value()) return false;
@@ -72,28 +73,6 @@ std::string RenderTiers(const Ledger& ledger) {
       html += Concat("<td class=number>", number);
   }
   return html + "</table>\n";
-}
-
-std::string RenderOverlaps(const std::set<Probes::Overlap>& overlaps) {
-  std::set<std::string> activities, faults;
-  for (const auto& [activity, fault] : overlaps) {
-    activities.insert(activity);
-    faults.insert(fault);
-  }
-  std::string html =
-      Concat("<p>In the operator tier, ", overlaps.size(), " of these ",
-             activities.size() * faults.size(), " pairs have met.</p><table><tr><th>");
-  for (const std::string& fault : faults) html += "<th><span>" + EscapeHtml(fault) + "</span>";
-  for (const std::string& activity : activities) {
-    html += "\n<tr><th>" + EscapeHtml(activity);
-    for (const std::string& fault : faults)
-      html += overlaps.contains({activity, fault}) ? "<td>&#10003;" : "<td class=bad>";
-  }
-  FaultSet absent = FaultSet::All();
-  for (const std::string& fault : faults) {
-    if (const std::optional<FaultKind> kind = FaultByName(fault)) absent.Remove(*kind);
-  }
-  return Concat(html, "</table>\n<p>Never counted there: ", absent.ToString(), "</p>\n");
 }
 
 }  // namespace
@@ -162,7 +141,7 @@ std::string FormatLedger(const Ledger& ledger) {
     add("tier", NameOf(tier), totals.runs, totals.failed, totals.run_micros);
     for (const std::string& situation : totals.reached) add("reached", NameOf(tier), situation);
   }
-  for (const auto& [activity, fault] : ledger.overlaps) add("met", activity, fault);
+  for (const auto& [activity, fault, mirror] : ledger.overlaps) add("met", activity, fault, mirror);
   return text;
 }
 
@@ -180,7 +159,7 @@ absl::StatusOr<Ledger> ParseLedger(std::string_view text) {
 std::string RenderLedger(const Ledger& ledger) {
   return Concat(kLedgerHead, "<h2>Failures</h2>\n", RenderGroups(ledger), "<h2>Tiers</h2>\n",
                 RenderTiers(ledger), "<h2>Procedures and features under faults</h2>\n",
-                RenderOverlaps(ledger.overlaps));
+                FaultMatrix(ledger.overlaps).ToHtml());
 }
 
 }  // namespace jfs::sim

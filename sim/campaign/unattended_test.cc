@@ -23,6 +23,14 @@ TEST(LedgerTest, GroupsFailuresWithoutNumbersPathsAndProcedures) {
   EXPECT_FALSE(ParseLedger("next\t1\nopen\toperator\n").ok());
 }
 
+TEST(LedgerTest, CountsOnlyPairsThatShareAKindOfMirror) {
+  const Ledger ledger{.overlaps = {{"clone", "crash", "bucket"},
+                                   {"wait", "pause", "bucket"},
+                                   {"wait", "ots-partial", "Tablestore"}}};
+  EXPECT_NE(RenderLedger(ParseLedger(FormatLedger(ledger)).value()).find("3 of 5 possible"),
+            std::string::npos);
+}
+
 TEST(UnattendedTest, KeepsAFailureOpenUntilItIsFixed) {
   InstallCheckHandler();
   const std::string directory = testing::TempDir() + "/unattended";

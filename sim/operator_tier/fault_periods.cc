@@ -29,13 +29,13 @@ constexpr Duration DisturbanceOf(FaultKind kind) {
 
 }  // namespace
 
-FaultPeriods::FaultPeriods(World* world, Probes* probes) : world_(world) {
+FaultPeriods::FaultPeriods(World* world, Probes* probes, const char* mirror) : world_(world) {
   SetActive(false);
-  world->WatchFaults([this, probes](FaultKind kind) {
+  world->WatchFaults([this, probes, mirror](FaultKind kind) {
     if (!PeriodicFaults().Has(kind)) return;
     struck_.Add(kind);
     Excuse(kind);
-    probes->HitOverlap({procedure_, std::string(FaultName(kind))});
+    probes->HitOverlap({procedure_, std::string(FaultName(kind)), mirror});
   });
 }
 

@@ -23,7 +23,8 @@ class FaultPeriods {
   // How long a block recovery waits for a data server. Only the fault data-absent outlasts that.
   static constexpr Duration kGoneTimeout = kLongestPeriod + kLongestFault + 5 * kSecond;
 
-  FaultPeriods(World* world, Probes* probes);
+  // `mirror` names the kind that the run has.
+  FaultPeriods(World* world, Probes* probes, const char* mirror);
 
   // Schedules a period within the next minute, unless the last one has not worn off yet.
   void Schedule(Dice dice);

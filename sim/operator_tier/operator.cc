@@ -37,6 +37,8 @@ constexpr uint64_t kMaxSteps = 100;
 // Its call begins a period of faults at once, so that they also meet what takes little time.
 constexpr uint64_t kFaultsCaller = 100;
 
+constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore", "backend ots"};
+
 // Scenarios name them by their place in this list, from 1.
 constexpr struct {
   const char* name;
@@ -82,7 +84,7 @@ class Operator {
         slips_(world, DecisionKey::Of(6001)),
         kind_(DrawKind()),
         setup_(Setup::Choose(world, config)),
-        faults_(world, probes),
+        faults_(world, probes, kKindNames[static_cast<size_t>(kind_)]),
         book_(world, probes, &faults_, &dice_, kind_, setup_),
         users_(&dice_, &faults_) {}
 
@@ -277,7 +279,6 @@ uint64_t Operator::NumberOf(void (Operator::*perform)()) const {
 }
 
 void Operator::Run() {
-  constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore", "backend ots"};
   history_ = kKindNames[static_cast<size_t>(kind_)];
   mirror_ = book_.AddMirror();
   production_ = book_.Install(mirror_);

@@ -23,6 +23,12 @@ Setup Setup::Choose(World* world, const RunConfig& config) {
   Setup setup{config};
   setup.tuned = choose(1, 35, "small buffers");
   setup.dense_faults = choose(2, 15, "dense faults");
+  // These strike at rare steps, or seldom, so they would miss the short procedures.
+  using enum FaultKind;
+  for (const FaultKind rare : {kInstallCrash, kSendCrash, kCallPause, kStateSlow, kNetCorrupt,
+                               kNoThread, kTablestoreDenied, kTablestoreGarbled, kDiskLost}) {
+    if (setup.dense_faults) world->Amplify(rare, 6);
+  }
   setup.migration = choose(3, 10, "a migration");
   // A migration needs a cluster with one namespace.
   setup.second_volume = !setup.migration && choose(4, 25, "a second volume");
@@ -31,11 +37,12 @@ Setup Setup::Choose(World* world, const RunConfig& config) {
 }
 
 void Setup::Tune(node::Config* master) const {
+  if (dense_faults) master->raft.trailing_bytes = 2048;  // so that followers need snapshots
   if (!tuned) return;
   const node::Config& drawn = config.node;
   master->raft.append_bytes = drawn.raft.append_bytes;
   master->raft.in_flight_messages = drawn.raft.in_flight_messages;
-  master->raft.trailing_bytes = drawn.raft.trailing_bytes;
+  master->raft.trailing_bytes = std::min(master->raft.trailing_bytes, drawn.raft.trailing_bytes);
   master->raft.buggify = master->log.buggify = config.buggify;
   master->batch_commands = drawn.batch_commands;
   master->apply_entries_per_step = drawn.apply_entries_per_step;

@@ -107,7 +107,7 @@ TEST_F(RunTest, AFailingRunShrinks) {
 TEST_F(RunTest, ProceduresMeetFaults) {
   RunOptions options = {.part = Tier::kOperator};
   const auto in_recovery = [](const Probes::Overlap& one) {
-    return one.first.starts_with("recover");
+    return one.activity.starts_with("recover");
   };
   while (std::ranges::none_of(RunSeed(options, nullptr).probes.overlaps(), in_recovery))
     ASSERT_LT(++options.seed, 50u);

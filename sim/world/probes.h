@@ -2,6 +2,7 @@
 #define SIM_WORLD_PROBES_H_
 
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -256,7 +257,11 @@ class Probes {
   void HitPair(std::string pair) { pairs_.insert(std::move(pair)); }
   const std::set<std::string>& pairs() const { return pairs_; }
   // The names of procedures, each with that of a fault that has struck during it.
-  using Overlap = std::pair<std::string, std::string>;
+  struct Overlap {
+    std::string activity, fault;
+    std::string mirror;  // the kind that the run has
+    friend auto operator<=>(const Overlap&, const Overlap&) = default;
+  };
   void HitOverlap(Overlap overlap) { overlaps_.insert(std::move(overlap)); }
   const std::set<Overlap>& overlaps() const { return overlaps_; }
   std::array<uint64_t, kProbes>& counts() { return counts_; }

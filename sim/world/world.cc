@@ -102,6 +102,9 @@ bool World::Chance(Stream stream, DecisionKey decision, Ratio probability) const
 
 bool World::Fault(FaultKind kind, DecisionKey decision, Ratio probability, uint64_t target) {
   if (!Possible(kind)) return false;
+  const uint32_t raised = probability.numerator * amplified_[static_cast<size_t>(kind)];
+  probability.numerator =
+      std::max(probability.numerator, std::min(raised, probability.denominator / 2));
   // Each fault kind is a stream of its own. Their numbers are below those of Stream.
   const bool drawn = Chance(static_cast<Stream>(kind), decision, probability);
   if (!director_.Strikes(kind, target, decision.hash(), drawn)) return false;

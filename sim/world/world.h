@@ -1,6 +1,7 @@
 #ifndef SIM_WORLD_WORLD_H_
 #define SIM_WORLD_WORLD_H_
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -93,6 +94,8 @@ class World {
   void FreezeFaults() { frozen_ = true; }
   // These kinds do not occur until the next call.
   void SuspendFaults(FaultSet kinds) { suspended_ = kinds; }
+  // Makes a kind so many times as likely, up to an even chance.
+  void Amplify(FaultKind kind, uint32_t factor) { amplified_[static_cast<size_t>(kind)] = factor; }
   bool frozen() const { return frozen_; }
   // From now on, `watcher` hears of each fault as it strikes. It replaces an earlier one.
   void WatchFaults(std::function<void(FaultKind)> watcher) { fault_watcher_ = std::move(watcher); }
@@ -125,6 +128,7 @@ class World {
   uint64_t seed_;
   std::deque<Branch> branches_;  // that are still to come
   FaultSet faults_, suspended_;
+  std::array<uint32_t, kFaultKinds> amplified_ = {};
   bool frozen_ = false;
   std::function<void(FaultKind)> fault_watcher_;
   std::ostream* trace_;
