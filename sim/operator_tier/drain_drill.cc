@@ -16,11 +16,15 @@ class DrainDrill {
       : cluster_(cluster), promises_(promises), server_(server), dice_(dice) {}
 
   void Run() {
-    constexpr void (DrainDrill::*kCases[])() = {
-        &DrainDrill::DrainUnderWriter,  &DrainDrill::DrainAfterWriter,
-        &DrainDrill::DrainAfterRestart, &DrainDrill::StopUnderWriter,
-        &DrainDrill::StopAfterRestart,  &DrainDrill::StopWithoutMasters,
-        &DrainDrill::StopBeforeMirror,  &DrainDrill::Evict};
+    constexpr void (DrainDrill::*kCases[])() = {&DrainDrill::DrainUnderWriter,
+                                                &DrainDrill::DrainAfterWriter,
+                                                &DrainDrill::DrainAfterDeletion,
+                                                &DrainDrill::DrainAfterRestart,
+                                                &DrainDrill::StopUnderWriter,
+                                                &DrainDrill::StopAfterRestart,
+                                                &DrainDrill::StopWithoutMasters,
+                                                &DrainDrill::StopBeforeMirror,
+                                                &DrainDrill::Evict};
     // Other replicas would be obstacles of their own.
     if (!Within(20 * kSecond, [&] { return Describe().ready && Describe().open_blocks == 0; }))
       return;
@@ -100,6 +104,13 @@ class DrainDrill {
   void DrainAfterWriter() {
     writer_.Abandon(path_);
     Expect(Drain(45 * kSecond), "a drain does not store an abandoned block");
+  }
+
+  // The writer does not learn of the deletion, and keeps its pipeline.
+  void DrainAfterDeletion() {
+    cluster_.Require(ns::Delete{path_});
+    synced_.clear();
+    Expect(Drain(30 * kSecond), "a drain waits for the writer of a deleted file");
   }
 
   void DrainAfterRestart() {

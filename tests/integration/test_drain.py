@@ -236,6 +236,14 @@ def test_a_drain_waits_in_safe_mode(check, cluster, tell):
     check.that("the writer goes on", tell("read /wal") == "0102")
 
 
+def test_a_drain_does_not_wait_for_the_writer_of_a_deleted_file(check, cluster, tell):
+    cluster.start(masters=1, data_servers=2)
+    for command in "create /wal", f"sync /wal {os.urandom(100).hex()}":
+        tell(command)
+    cluster.fs("-rm", "-skipTrash", "/wal").must()
+    check.prints("the drain", "safe to stop", drain(cluster, 1))
+
+
 def test_a_new_server_does_not_repeat_the_scrub(check, work, cluster):
     cluster.start(masters=1, data_servers=1, data_settings=["storage.scrub.period=1s"])
     cluster.fs("-put", random_file(work / "file", 1000), "/file").must()

@@ -30,6 +30,15 @@ absl::Status Obstacle(bool passes, const char* text) {
   return passes ? absl::UnavailableError(text) : absl::FailedPreconditionError(text);
 }
 
+// For a block that was deleted, or recovered without this server. Its writer can no longer end it.
+void DropWriter(ReplicaMap* replicas, const OpenBlock& block) {
+  for (const ReplicaMap::Listed& one : replicas->List()) {
+    // With another stamp, an append has begun since the masters answered.
+    if (one.block.id == block.id && one.block.generation_stamp == block.generation_stamp)
+      replicas->Evict(block.id, Eviction::kAsFailure);
+  }
+}
+
 }  // namespace
 
 Drainer::Goal Drainer::goal() const {
@@ -237,6 +246,13 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
           "its writer cannot move while the masters are read-only");
     if (block.file_id == 0 || (known.open && known.writers.empty()))
       return stays(/*passes=*/true, "it is being written");
+    if (!known.open) {
+      if (!context_.volumes->AuthorityOf(master_state, block.volume)
+               .MayRemoveReplica(block.generation_stamp))
+        return stays(/*passes=*/false, "another cluster may need it");
+      DropWriter(context_.replicas, block);
+      return goal == Goal::kEvict ? absl::OkStatus() : NotExamined();
+    }
     const size_t width = ns::ServersIn(known.writers).size();
     if (width == 1)
       return stays(/*passes=*/false, "its writer has no other replica, and has to end the block");
