@@ -24,6 +24,8 @@ constexpr Duration kPollsToBeHeard = 3;
 // A writer waits 30 s for a server on its own host, and then returns to the rest of its pipeline.
 constexpr Duration kPollsToReturn = 35;
 
+constexpr char kLeaseAdvice[] = ": run hdfs debug recoverLease, or wait for the lease to expire";
+
 absl::Status NotExamined() { return absl::UnavailableError("its replicas are being examined"); }
 
 absl::Status Obstacle(bool passes, const char* text) {
@@ -314,6 +316,12 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
                : absl::OkStatus();
   }
+  if (!needed && known.open && !known.writers.empty() && master_state.Knows(stamp)) {
+    return absl::FailedPreconditionError(
+        Concat("it may have bytes that its file lacks, and another writer has its block open. If "
+               "that one is gone",
+               kLeaseAdvice));
+  }
   absl::Status result =
       needed ? StoreOpenBlock(master_state, known, &*claim)
              : absl::FailedPreconditionError(
@@ -331,17 +339,16 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
 
 absl::Status Drainer::StoreOpenBlock(const MasterState& master_state, const ns::BlockState& known,
                                      ReplicaMap::Claim* claim) {
-  constexpr char kAdvice[] = ": run hdfs debug recoverLease, or wait for the lease to expire";
   const absl::StatusOr<std::optional<Replica>> found = claim->Look();
   if (absl::IsDataLoss(found.status()))
-    return absl::DataLossError(Concat(found.status().message(), kAdvice));
+    return absl::DataLossError(Concat(found.status().message(), kLeaseAdvice));
   JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, found);
   const OpenBlock& block = replica->block;
   if (block.bytes < known.stored_bytes() && !block.corrupt) return absl::OkStatus();
   if (known.recovering) return Obstacle(IsWithin(kPollsToSettle), "its block is being recovered");
   // Other servers may have acknowledged bytes that this one has lost.
   if (replica->restarted || block.corrupt || !master_state.Owns(block.generation_stamp)) {
-    return absl::FailedPreconditionError(Concat("its writer is gone", kAdvice));
+    return absl::FailedPreconditionError(Concat("its writer is gone", kLeaseAdvice));
   }
   JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context_, claim));
   const ns::StoreBlock call{block.file_id, block.id, block.generation_stamp, object};
