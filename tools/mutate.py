@@ -9,6 +9,7 @@ docs/internals/simulator/generated-mutants.md explains the results.
 import argparse
 import collections
 import concurrent.futures
+import itertools
 import json
 import os
 import pathlib
@@ -19,7 +20,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 
 import mutations
 
@@ -42,18 +42,23 @@ SOURCES = {
 ROUND = [("--tier pipeline", 150), ("--tier operator", 1), ("--tier slots", 40), ("--tier operator", 1), ("", 1),
          ("--tier operator", 1), ("--tier namespace", 4), ("--tier pipeline", 150), ("--tier operator", 1),
          ("--tier mirror", 40), ("--tier operator", 1), ("--tier operator", 1), ("--tier journal", 20), ("raft", 300)]
-# A mutant that makes one batch take this long counts as killed.
-HANG_CPU_SECONDS = 30
-# Without JFS_MUTANT, no mutant strikes, and each process prints those that would have.
+# A mutant that makes one seed take this long, and five times as long as its whole batch, counts as killed.
+HANG_CPU_SECONDS = 8
+# Most of the time goes to mutants that survive, so this many share their runs.
+GROUP_SIZE = 25
+# JFS_MUTANT lists the active ones. Without it, each process prints those that would have struck.
 RUNTIME = """
+#include <cctype>
 #include <cstdio>
 #include <cstdlib>
 bool JfsMutant(int number) {
-  static const int active = std::getenv("JFS_MUTANT") ? std::atoi(std::getenv("JFS_MUTANT")) : -1;
-  static bool reached[COUNT];
-  if (active < 0 && !reached[number]) std::fprintf(stderr, "\\nreached mutant %d\\n", number);
+  static bool active[COUNT], reached[COUNT];
+  static char* rest = std::getenv("JFS_MUTANT");
+  while (rest != nullptr && (*rest == ',' || std::isdigit(*rest)))
+    active[std::strtoul(rest + (*rest == ','), &rest, 10) % COUNT] = true;
+  if (rest == nullptr && !reached[number]) std::fprintf(stderr, "\\nreached mutant %d\\n", number);
   reached[number] = true;
-  return number == active;
+  return active[number];
 }
 """
 
@@ -94,35 +99,52 @@ class Trial:
         subprocess.run([*BAZEL, "clean", "--expunge"], cwd=tree, check=True)
         return [describe(path, texts[path], site) for path, site in drawn]
 
-    def run(self, batch, mutant=None):
-        """Returns whether the batch has passed, its output, and its CPU seconds."""
-        command = ["prlimit", f"--cpu={HANG_CPU_SECONDS}", f"--as={8 << 30}", "--core=0", self.directory / "nssim", *batch.split()]
-        with tempfile.TemporaryFile("a+", errors="replace") as output:
-            child = subprocess.Popen(command, stdout=output, stderr=output, start_new_session=True,
-                                     env={} if mutant is None else {"JFS_MUTANT": str(mutant)})
+    def run(self, batch, mutants=(), limit=180):
+        """Runs a batch up to its first failure. Returns whether it has passed, its output, and its CPU seconds."""
+        command = ["prlimit", f"--cpu={limit}", f"--as={8 << 30}", "--core=0", self.directory / "nssim", *batch.split()]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", start_new_session=True,
+                              env={"JFS_MUTANT": ",".join(map(str, mutants))} if mutants else {}) as child:
+            lines = []
+            for line in child.stdout:
+                lines.append(line)
+                if "FAILED" in line:
+                    os.killpg(child.pid, signal.SIGKILL)
+                    break
             _, child.returncode, usage = os.wait4(child.pid, 0)
-            output.seek(0)
-            return child.returncode == 0, output.read(), usage.ru_utime + usage.ru_stime
+        return child.returncode == 0, "".join(lines), usage.ru_utime + usage.ru_stime
 
-    def find_reached(self, batch):
-        passed, output, _ = self.run(batch)
+    def survey(self, batch):
+        """Returns the batch, its CPU seconds, and the mutants that it reaches."""
+        passed, output, seconds = self.run(batch)
         if not passed:
             print(f"left out, because it fails without a mutant: nssim {batch}", flush=True)
-            return []
-        return sorted({int(number) for number in re.findall(r"^reached mutant (\d+)$", output, re.MULTILINE)})
+            return batch, seconds, []
+        return batch, seconds, sorted({int(number) for number in re.findall(r"^reached mutant (\d+)$", output, re.MULTILINE)})
 
-    def judge(self, mutant, batches):
-        """Returns the verdict, and its evidence."""
-        spent = 0
-        for batch in batches:
-            passed, output, seconds = self.run(batch, mutant)
-            spent += seconds
-            if spent > self.options.seconds:
-                break
-            if not passed:
-                oracle = re.search(r"FAILED: ([\w-]+)", output)
-                return "killed", f"{spent:.0f} s, {oracle[1] if oracle else 'process'}: nssim {batch}"
-        return "not noticed" if batches else "never reached", f"{spent:.0f} s"
+    def find_killed(self, batch, mutants, limit):
+        """Yields each mutant that fails the batch alone, with the oracle and the CPU seconds."""
+        passed, output, seconds = self.run(batch, mutants, limit)
+        if passed:
+            return
+        if len(mutants) == 1:
+            oracle = re.search(r"FAILED: ([\w-]+)", output)
+            yield mutants[0], oracle[1] if oracle else "process", seconds
+            return
+        for half in mutants[::2], mutants[1::2]:
+            yield from self.find_killed(batch, half, limit)
+
+    def judge(self, group, surveys):
+        """Returns the verdict of each mutant, and its evidence. Each is charged the whole time of a shared run."""
+        spent, killed = collections.Counter(), {}
+        for batch, seconds, reached in surveys:
+            active = [one for one in group if one in reached and one not in killed and spent[one] + seconds <= self.options.seconds]
+            if not active:
+                continue
+            for one, oracle, last in self.find_killed(batch, active, max(HANG_CPU_SECONDS, int(5 * seconds))):
+                if spent[one] + last <= self.options.seconds:
+                    killed[one] = "killed", f"{spent[one] + last:.0f} s, {oracle}: nssim {batch}"
+            spent.update(dict.fromkeys(active, seconds))
+        return [killed.get(one, ("not noticed" if spent[one] else "never reached", f"{spent[one]:.0f} s")) for one in group]
 
 
 def describe(path, text, site):
@@ -169,16 +191,17 @@ def main():
     def survey(index):
         if index % 100 == 0:
             print(f"finding the seeds that reach each mutant: batch {index + 1} of {len(batches)}", flush=True)
-        return trial.once(f"batch{index}", lambda: trial.find_reached(batches[index]))
+        return trial.once(f"batch{index}", lambda: trial.survey(batches[index]))
 
-    def judge(number):
-        own = [batch for batch, numbers in zip(batches, reached) if number in numbers]
-        return trial.once(f"mutant{number}", lambda: trial.judge(number, own))
+    def judge(first):
+        group = range(first, min(first + GROUP_SIZE, len(mutants)))
+        return trial.once(f"group{first}", lambda: trial.judge(group, surveys))
 
     verdicts = collections.Counter()
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        reached = list(pool.map(survey, range(len(batches))))
-        for number, (verdict, evidence) in enumerate(pool.map(judge, range(len(mutants)))):
+        surveys = list(pool.map(survey, range(len(batches))))
+        groups = pool.map(judge, range(0, len(mutants), GROUP_SIZE))
+        for number, (verdict, evidence) in enumerate(itertools.chain.from_iterable(groups)):
             print(f"{number:4} {verdict:13} {mutants[number]} ({evidence})", flush=True)
             verdicts[verdict] += 1
     print(", ".join(f"{verdicts[name]} {name}" for name in ("killed", "not noticed", "never reached")))
