@@ -340,6 +340,7 @@ void Deployment::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
     if (!master->running() || master->run() != run) return kDead;
     return mirror_link_ ? kConnected : kCutOff;
   };
+  ++mirror_requests_;
   service_->Call(DecisionKey::Of(5000, number_, node.value, run), call.token.value,
                  std::move(call.request), call.options, caller,
                  [master, run, token = call.token](mirror::StoreOutcome outcome) {

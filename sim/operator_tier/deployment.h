@@ -97,6 +97,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   Process* leader() const;
   // Waits for it, and throws a Violation if none comes.
   Process& AwaitLeader() const;
+  uint64_t mirror_requests() const { return mirror_requests_; }
   uint64_t number() const { return number_; }
   Network& network() { return network_; }
   const std::vector<std::unique_ptr<Process>>& masters() const { return masters_; }
@@ -166,7 +167,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   CallDrill drill_{world_, number_, bugs_};
   const std::shared_ptr<net::MasterList> list_;  // of the users
   net::MasterSelector selector_;                 // as the last call of Ask has left it
-  uint64_t power_cuts_ = 0;
+  uint64_t power_cuts_ = 0, mirror_requests_ = 0;
   raft::Term serving_term_;  // the highest in which a master has served since the last power cut
   ProcessOptions options_;
   std::vector<std::unique_ptr<Process>> masters_;

@@ -137,6 +137,7 @@ class Operator {
   void Promote(Deployment* masters);
   void PromotePrepared(Deployment* masters);
   void ClaimAndBackfill();
+  void ClaimTooLate(Deployment* loaded);
   // Draws whether the operator makes this mistake.
   bool Slips(const char* mistake);
   Deployment* LoadMoment(const WayBack& moment, bool clone);
@@ -144,7 +145,7 @@ class Operator {
   void Drill(Deployment* masters, const FileRecords& files);
 
   // The procedures. Each leaves a production cluster that owns the store and keeps its mirror.
-  void Wait() { Sleep(dice_.Between(kCleanupTime, 2 * Runbook::kRetention)); }
+  void Wait();
   void Restart();
   void ReplaceDataServers();
   void BackUp();
@@ -387,6 +388,7 @@ void Operator::Perform(uint64_t procedure, uint64_t step) {
   if (!last_procedure_.empty()) probes_->HitPair(Concat(last_procedure_, ", ", name));
   last_procedure_ = name;
   (this->*perform)();
+  promises_.set_going_back(false);
   faults_.SetProcedure("work");
   users_.Verify();
   if (production_->history() != nullptr) production_->history()->CheckTree();
@@ -493,6 +495,7 @@ void Operator::AwaitClusterMarker() const {
 }
 
 void Operator::LoseMasters() {
+  promises_.set_going_back(true);
   // Nobody reads an idle replica, so its corruption first shows in the recovery.
   if (world_->faults().Has(FaultKind::kDataDiskRot)) {
     for (const auto& server : rack_->servers()) server->disk(0).Rot();
@@ -529,6 +532,25 @@ void Operator::ClaimAndBackfill() {
   promises_.ForgetMoments();
   book_.Backfill(production_, mirror_);
   marker_posted_ = world_->now() + kClusterMarkerTime;
+}
+
+// Meanwhile, another cluster has had the mirror, which is now sealed for a third one.
+void Operator::ClaimTooLate(Deployment* loaded) {
+  loaded->CutPower();
+  Promote(book_.Load(mirror_, {}));
+  if (dice_.Percent(70)) users_.Work();
+  book_.AwaitSynced(production_);
+  LoseMasters();
+  Deployment* const next = book_.Load(mirror_, {});
+  node::MirrorConfig config = mirror_->config;
+  config.upload = dice_.Percent(60);
+  loaded->Configure(config, &mirror_->service);
+  loaded->Start();
+  faults_.SleepUndisturbed(kCleanupTime);
+  if (loaded->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok())
+    Violate("split-brain", "an outdated recovery claims the mirror");
+  loaded->CutPower();
+  Promote(next);
 }
 
 Deployment* Operator::LoadMoment(const WayBack& moment, bool clone) {
@@ -576,6 +598,18 @@ void Operator::Drill(Deployment* masters, const FileRecords& files) {
 }
 
 // ---- Procedures ----
+
+// Each request to the mirror costs money, so an idle cluster must pace them.
+void Operator::Wait() {
+  constexpr uint64_t kMostRequestsPerSecond = 12;
+  const Duration time = dice_.Between(kCleanupTime, 2 * Runbook::kRetention);
+  Sleep(time / 2);
+  const uint64_t before = production_->mirror_requests();
+  Sleep(time - time / 2);
+  const uint64_t rate = (production_->mirror_requests() - before) * 2 * kSecond / time;
+  if (rate > kMostRequestsPerSecond && time > Runbook::kRetention && kind_ != Kind::kJournal)
+    Violate("cost", Concat("an idle cluster sends its mirror ", rate, " requests a second"));
+}
 
 void Operator::Restart() {
   users_.ConnectTo(rack_->site());
@@ -887,6 +921,7 @@ void Operator::RollDisksBack() {
     master->disk().Replace(snapshots[master->id().value - 1].first);
     master->state().Replace(snapshots[master->id().value - 1].second);
   }
+  promises_.set_going_back(true);
   production_->ContinueHistory(history);
   const bool outage = dice_.Percent(50);
   production_->SetMirrorLink(!outage);
@@ -897,9 +932,13 @@ void Operator::RollDisksBack() {
   Sleep(kCleanupTime);
   production_->SetMirrorLink(true);
   faults_.SleepUndisturbed(kCleanupTime);
-  if (production_->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok()) {
+  const Micros asked = world_->now();
+  const ns::Code refusal = production().Call(ns::Mkdirs{"/lost"}).code;
+  if (refusal == ns::Code::kOk)
     Violate("split-brain", "a cluster that was rolled back acknowledges a write");
-  }
+  // That one advises to leave safe mode.
+  if (refusal == ns::Code::kSafeMode && !faults_.Excuses(asked))
+    Violate("rollback", "a refusal does not mention the rollback");
   if (kind_ != Kind::kNone) return Recover();
   book_.Rescue(production_, mirror_);
   (void)production_->Do(ns::SetSafeMode{.on = false});
@@ -1199,6 +1238,7 @@ void Operator::LoseJournalReplicas() {
 void Operator::RecoverTwice() {
   LoseMasters();
   Deployment* winner = book_.Load(mirror_, {});
+  if (Slips(", one much later")) return ClaimTooLate(winner);
   Deployment* loser = book_.Load(mirror_, {});
   for (Deployment* const masters : {winner, loser}) {
     masters->CutPower();

@@ -100,6 +100,11 @@ void Promises::CheckQuarantined(const std::string& path, const FileRecord& file)
 }
 
 void Promises::Check(const std::string* deleted) const {
+  for (const auto& [path, file] : *live_) {
+    if (going_back_ || deleted == nullptr || !FindPart(file.Stored(), *deleted)) continue;
+    if (CountStored(file.Stored()) < file.Stored().size())
+      Violate("promise", "a deletion takes bytes of " + path);
+  }
   for (const WayBack& way : ways_) {
     if (world_->now() >= way.until) continue;
     for (const auto& [path, file] : way.files) {

@@ -34,6 +34,8 @@ class Promises {
   void Watch(Rack* rack);
   std::vector<WayBack>& all() { return ways_; }
   const std::vector<WayBack>& all() const { return ways_; }
+  // While production goes back, the users' record is ahead of it.
+  void set_going_back(bool going_back) { going_back_ = going_back; }
   // The mirror is replaced.
   void ForgetMoments();
 
@@ -54,6 +56,7 @@ class Promises {
   const BlockStore* const store_;
   const FileRecords* const live_;
   const Rack* rack_ = nullptr;
+  bool going_back_ = false;
   std::vector<WayBack> ways_;
 };
 
