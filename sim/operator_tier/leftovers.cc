@@ -38,8 +38,9 @@ std::string FindLeftoverObject(const Deployment& masters, const BlockStore& stor
     std::optional<blocks::ObjectId> id = blocks::ParseCutMarkerName(volume, name);
     if (id.has_value() && with_objects.contains(id->block)) continue;
     if (!id.has_value()) id = blocks::ParseObjectName(volume, name);
-    if (id.has_value() && blocks::LineageOf(id->stamp) < std::max<uint16_t>(lineage, 2))
-      return "the object " + name;
+    // A copy of the disks may have used stamps that production has yet to reach.
+    if (!id.has_value() || id->stamp > masters.state().cluster_mode().last_stamp) continue;
+    if (blocks::LineageOf(id->stamp) < std::max<uint16_t>(lineage, 2)) return "the object " + name;
   }
   return "";
 }

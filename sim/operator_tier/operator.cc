@@ -952,7 +952,8 @@ void Operator::StartCopiedDisks() {
   if (dice_.Percent(50)) users_.Work();
   // The mirror cannot tell a fresh copy of an idle cluster from its original.
   const bool old = dice_.Percent(30);
-  Sleep(2 * kCleanupTime + (old ? 300 * kSecond : 0));
+  // Until production has recorded later progress in the store, the copy is as good as a restart.
+  faults_.SleepUndisturbed(2 * kCleanupTime + (old ? 300 * kSecond : 0));
   copy->SetMirrorLink(old);
   // Neither elections nor time may erase what tells the copy from its original.
   if (dice_.Percent(10)) {
@@ -1196,9 +1197,11 @@ void Operator::ExcludeDataServer() {
       const std::optional<blocks::DataServerInfo> self = server.DescribeIfCalm();
       if (!self.has_value()) return false;
       if (!self->obstacle.empty()) world_->Trace("!op", self->obstacle);
-      // It names a file whose lease the operator is to recover.
+      // It names a file whose lease the operator is to recover. No writer is left, but a half-open
+      // connection outlasts the run: see the rack's packet timeout.
       if (const size_t path = self->obstacle.find("/.reserved/");
-          self->obstacle.find("recoverLease") != std::string::npos) {
+          self->obstacle.find("recoverLease") != std::string::npos ||
+          self->obstacle.find("pipeline") != std::string::npos) {
         (void)production_->Do(ns::RecoverLease{
             self->obstacle.substr(path, self->obstacle.find(':', path) - path), "operator"});
       }
