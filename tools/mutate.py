@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures how many generated mistakes the simulator notices.
 
-Draws mutants from the code that deletes, acknowledges or grants authority, and builds all of them
-into one simulator, in a copy of the last commit. Run it again with the same directory to resume.
+Builds all mutants of the code that deletes, acknowledges or grants authority into one simulator, in
+a copy of the last commit, and tries a random draw. Run it again with the same directory to resume.
 docs/internals/simulator/generated-mutants.md explains the results.
 """
 
@@ -64,7 +64,7 @@ bool JfsMutant(int number) {
 
 
 class Trial:
-    """One draw of mutants. Its directory has a file for the result of each finished step."""
+    """The mutants of one commit. Its directory has a file for the result of each finished step."""
 
     def __init__(self, options):
         self.options = options
@@ -87,17 +87,16 @@ class Trial:
         paths = [f"{folder}/{name}.cc" for folder, names in SOURCES.items() for name in names.split()]
         texts = {path: (tree / path).read_text() for path in paths}
         sites = [(path, site) for path in paths for site in mutations.find_sites(texts[path])]
-        drawn = random.Random(self.options.draw).sample(sites, min(self.options.count, len(sites)))
-        print(f"building {len(drawn)} of {len(sites)} possible mutants", flush=True)
+        print(f"building {len(sites)} mutants", flush=True)
         for path, text in texts.items():
-            own = {number: site for number, (place, site) in enumerate(drawn) if place == path}
+            own = {number: site for number, (place, site) in enumerate(sites) if place == path}
             (tree / path).write_text(mutations.rewrite(text, own))
         with open(tree / "sim/nssim.cc", "a") as main_file:
-            main_file.write(RUNTIME.replace("COUNT", str(len(drawn))))
+            main_file.write(RUNTIME.replace("COUNT", str(len(sites))))
         subprocess.run([*BAZEL, "build", "--config=dev", "//sim:nssim"], cwd=tree, check=True)
         shutil.copy(tree / "bazel-bin/sim/nssim", self.directory)
         subprocess.run([*BAZEL, "clean", "--expunge"], cwd=tree, check=True)
-        return [describe(path, texts[path], site) for path, site in drawn]
+        return [describe(path, texts[path], site) for path, site in sites]
 
     def run(self, batch, mutants=(), limit=180):
         """Runs a batch up to its first failure. Returns whether it has passed, its output, and its CPU seconds."""
@@ -182,10 +181,9 @@ def main():
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     options = parse_options()
     trial = Trial(options)
-    settings = " ".join(f"--{name} {getattr(options, name)}" for name in ("draw", "count", "seconds", "rounds"))
-    if (earlier := trial.once("settings", lambda: settings)) != settings:
-        sys.exit(f"{options.dir} has a trial with {earlier}. Resume it with these options, or use another directory")
     mutants = trial.once("mutants", trial.build)
+    drawn = random.Random(options.draw).sample(range(len(mutants)), min(options.count, len(mutants)))
+    settings = "-".join(f"{name}{getattr(options, name)}" for name in ("draw", "count", "seconds", "rounds"))
     batches = list(list_batches(options.rounds))
 
     def survey(index):
@@ -194,14 +192,13 @@ def main():
         return trial.once(f"batch{index}", lambda: trial.survey(batches[index]))
 
     def judge(first):
-        group = range(first, min(first + GROUP_SIZE, len(mutants)))
-        return trial.once(f"group{first}", lambda: trial.judge(group, surveys))
+        return trial.once(f"{settings}-group{first}", lambda: trial.judge(drawn[first:first + GROUP_SIZE], surveys))
 
     verdicts = collections.Counter()
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         surveys = list(pool.map(survey, range(len(batches))))
-        groups = pool.map(judge, range(0, len(mutants), GROUP_SIZE))
-        for number, (verdict, evidence) in enumerate(itertools.chain.from_iterable(groups)):
+        groups = pool.map(judge, range(0, len(drawn), GROUP_SIZE))
+        for number, (verdict, evidence) in zip(drawn, itertools.chain.from_iterable(groups)):
             print(f"{number:4} {verdict:13} {mutants[number]} ({evidence})", flush=True)
             verdicts[verdict] += 1
     print(", ".join(f"{verdicts[name]} {name}" for name in ("killed", "not noticed", "never reached")))
