@@ -1,0 +1,165 @@
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "sim/operator_tier/procedures/procedures.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+
+// Each request to the mirror costs money, so an idle cluster must pace them.
+void Wait(Installation* in) {
+  constexpr uint64_t kMostRequestsPerSecond = 12;
+  const Duration time = in->dice.Between(kCleanupTime, 2 * Runbook::kRetention);
+  Sleep(time / 2);
+  const uint64_t before = in->cluster->mirror_requests();
+  Sleep(time - time / 2);
+  const uint64_t rate = (in->cluster->mirror_requests() - before) * 2 * kSecond / time;
+  if (rate > kMostRequestsPerSecond && time > Runbook::kRetention &&
+      in->kind != MirrorKind::kJournal)
+    Violate("cost", Concat("an idle cluster sends its mirror ", rate, " requests a second"));
+}
+
+void Restart(Installation* in) {
+  in->users.ConnectTo(in->rack->site());
+  in->book.Restart(in->cluster, in->mirror);
+  in->book.Connect(in->rack, in->cluster);
+}
+
+void BackUp(Installation* in) {
+  const Micros until = in->faults.EndOf(Runbook::kBackupHold);
+  in->promises.all().push_back({in->users.files(), until, in->book.BackUp(in->cluster)});
+  // Holds that end sooner must not take this one with them when they are merged.
+  for (uint64_t left = in->slips.Between(0, 9); left > 0; --left)
+    (void)in->cluster->Do(
+        ns::HoldObjects{until.value + left, in->cluster->state().position().packed, 20'000});
+}
+
+void AddMasters(Installation* in) {
+  const Micros began = in->world->now();
+  in->cluster->Grow();
+  in->users.Work();
+  in->faults.Await("-addMaster", [&] {
+    const raft::Membership& membership = in->cluster->AwaitLeader().status().raft.membership;
+    if (membership.configuration.changing()) return false;
+    if (membership.voters().size() == 3) return true;
+    if (in->faults.Excuses(began)) in->cluster->Grow();  // a crash may have lost the request
+    return false;
+  });
+  in->book.AwaitReady(in->cluster);
+}
+
+// Clients and data servers have only the old addresses in their configuration.
+void ReplaceMaster(Installation* in) {
+  const auto configuration = [in] {
+    return in->cluster->AwaitLeader().status().raft.membership.configuration;
+  };
+  const auto request_until = [&](const raft::ChangeRequest& request,
+                                 absl::FunctionRef<bool()> done) {
+    in->faults.Await("nameraft master replace", [&] {
+      in->cluster->AwaitLeader().Take(node::ChangeMasters{node::CallHandle(), request});
+      return done();
+    });
+  };
+  const NodeId old(in->dice.Between(1, 3));
+  const bool aborts = in->Slips(" with a machine that never starts");
+  const NodeId added = in->cluster->AddMachine();
+  if (!aborts) in->cluster->StartIfDown(added);
+  raft::ChangeRequest request{
+      .revision = configuration().revision, .add = {Cluster::AddressOf(added)}, .remove = {old}};
+  for (const uint64_t node : {1, 2, 3})
+    request.initial_addresses.push_back(Cluster::AddressOf(NodeId(node)));
+  request_until(request, [&] { return configuration().revision != request.revision; });
+  // The old master may be the leader.
+  in->faults.Excuse(FaultKind::kChangeMasters);
+  in->users.Work();
+  if (aborts) request = {.revision = configuration().revision, .abort = true};
+  request_until(request, [&] { return !configuration().changing(); });
+  Sleep(in->dice.Between(0, 2 * kCleanupTime));
+  in->cluster->Retire(aborts ? added : old);
+}
+
+// A standby site that still has the old configuration may then recover from the former mirror.
+void MoveMirror(Installation* in) {
+  Runbook::Mirror* const former = std::exchange(in->mirror, in->book.AddMirror());
+  in->promises.ForgetMoments();
+  Restart(in);
+  in->book.Backfill(in->cluster, in->mirror);
+  in->faults.SleepUndisturbed(kClusterMarkerTime);
+  if (in->dice.Percent(50)) return;
+  in->history += " and recover the former one";
+  Deployment* const standby = in->book.Load(former, {});
+  in->book.EnableWrites(standby, former);
+  Drill(in, standby, in->users.files());
+}
+
+void MoveStore(Installation* in) {
+  in->users.ConnectTo(in->rack->site());
+  in->rack->CutPower(kSecond);
+  in->book.store().MoveTo(Concat("s3://moved-", in->world->now().value, "/"));
+  in->book.AwaitReady(in->cluster);
+}
+
+// Safe mode keeps the retained moments, and leaves time to use them after it.
+void BuyTime(Installation* in) {
+  const Duration pause = in->dice.Between(kCleanupTime, 2 * Runbook::kRetention);
+  (void)in->cluster->Do(ns::SetSafeMode{.on = true});
+  const Micros began = in->world->now();
+  const auto extend = [&](Duration time) {
+    for (WayBack& way : in->promises.all()) {
+      if (!way.backup.has_value() && began < way.until)
+        way.until = std::max(way.until, began + time);
+    }
+  };
+  extend(pause);
+  Sleep(pause);
+  // The time without a writer of the mirror earns no grace.
+  if (!in->faults.Excuses(began))
+    extend(pause + std::min(pause, Runbook::kRetention) - kCleanupTime);
+  if (in->dice.Percent(50)) return Recover(in);
+  (void)in->cluster->Do(ns::SetSafeMode{.on = false});
+}
+
+// Files stay open, and snapshots unstored, while the rules change.
+void Finalize(Installation* in) {
+  in->faults.Await("-finalizeUpgrade", [&] {
+    return in->production().Manager()->CheckVersions().ok() &&
+           in->cluster->Do(ns::FinalizeUpgrade{}).ok();
+  });
+  if (!in->IsFinalized()) Violate("upgrade", "a finalized cluster keeps its version");
+  in->users.Work();
+}
+
+// The stale mirror must stay recoverable until the backfill has replaced it.
+void OverflowOutbox(Installation* in) {
+  in->production().Require(ns::SetMirror{.on = true, .outbox_bytes = 64 << 10});
+  const FileRecords mirrored = in->users.files();
+  in->cluster->SetMirrorLink(false);
+  in->faults.Await("a stale mirror", [&] {
+    const std::string value = BlockContent(in->world->now().value, "", 0, 8 << 10);
+    in->production().Require(ns::SetXAttr{kFilesRoot, {{.name = "filler"}, value}});
+    return in->cluster->state().mirror().record.state != ns::MirrorState::kOn;
+  });
+  in->production().Require(ns::RemoveXAttr{kFilesRoot, {.name = "filler"}});
+  in->users.Work();
+  Sleep(kCleanupTime);
+  if (in->Slips(" and recover")) {
+    Recover(in);
+    return in->users.GoBackTo(mirrored, /*keeps_synced=*/true);
+  }
+  in->cluster->SetMirrorLink(true);
+  in->book.AwaitSynced(in->cluster);
+}
+
+// Their disks are only a cache of the journal. They are emptied, or old copies are put back.
+void LoseJournalReplicas(Installation* in) {
+  const kv::MemoryStore::Map old = in->cluster->masters().back()->state().store().contents();
+  in->users.Work();
+  in->cluster->CutPower();
+  for (const auto& master : in->cluster->masters())
+    master->state().Replace(in->dice.Percent(50) ? old : kv::MemoryStore::Map());
+  Restart(in);
+}
+
+}  // namespace jfs::sim
