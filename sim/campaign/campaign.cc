@@ -132,7 +132,12 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
   CampaignResult total;
   const Clock::time_point start = Clock::now();
   uint64_t last_progress = 0;
-  const uint64_t seeds = options.last_seed - options.first_seed + 1;
+  const std::vector<uint64_t>& chosen = options.chosen_seeds;
+  const uint64_t seeds =
+      chosen.empty() ? options.last_seed - options.first_seed + 1 : chosen.size();
+  const auto seed_of = [&](uint64_t task) {
+    return chosen.empty() ? options.first_seed + task : chosen[task];
+  };
   Splitter splitter;  // each child has its own
   ForkPool pool;
   pool.jobs = options.jobs;
@@ -143,7 +148,7 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
                                 .it_value = {.tv_sec = kMostCpuSeconds, .tv_usec = 0}};
     setitimer(ITIMER_VIRTUAL, &watchdog, nullptr);
     RunOptions run = options.run;
-    run.seed = options.first_seed + task;
+    run.seed = seed_of(task);
     Record record;
     const uint64_t branches = splitter.branches();
     record.result = options.splits ? splitter.Run(&run) : RunSeed(run, nullptr);
@@ -156,7 +161,7 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
     return Encode(record);
   };
   pool.done = [&](uint64_t task, std::optional<std::string> bytes) {
-    const uint64_t seed = options.first_seed + task;
+    const uint64_t seed = seed_of(task);
     Record record;
     if (bytes.has_value()) {
       record = DecodeRecord(*bytes);

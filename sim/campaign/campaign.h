@@ -16,7 +16,8 @@ namespace jfs::sim {
 struct CampaignOptions {
   uint64_t first_seed = 1;
   uint64_t last_seed = 1;
-  RunOptions run;  // without seed
+  std::vector<uint64_t> chosen_seeds = {};  // if there are any, they replace that range
+  RunOptions run;                           // without seed
   int jobs = 1;
   bool splits = false;   // see Splitter
   uint64_t minutes = 0;  // start no new seed after this time; 0: no limit

@@ -23,12 +23,17 @@ bool FaultMatrix::IsPossible(const std::string& activity, const std::string& fau
   });
 }
 
-size_t FaultMatrix::CountPossible() const {
-  size_t count = 0;
+size_t FaultMatrix::CountPossible() const { return CountMet() + ListUnmet().size(); }
+
+std::set<std::pair<std::string, std::string>> FaultMatrix::ListUnmet() const {
+  std::set<std::pair<std::string, std::string>> unmet;
   for (const auto& activity : activities_) {
-    for (const auto& fault : faults_) count += IsPossible(activity.first, fault.first) ? 1 : 0;
+    for (const auto& fault : faults_) {
+      if (IsPossible(activity.first, fault.first) && !met_.contains({activity.first, fault.first}))
+        unmet.emplace(activity.first, fault.first);
+    }
   }
-  return count;
+  return unmet;
 }
 
 std::string FaultMatrix::ToHtml() const {

@@ -19,6 +19,8 @@ class FaultMatrix {
 
   size_t CountMet() const { return met_.size(); }
   size_t CountPossible() const;
+  // Returns the possible pairs that have not met, each with the activity first.
+  std::set<std::pair<std::string, std::string>> ListUnmet() const;
   std::string ToHtml() const;
 
  private:

@@ -16,11 +16,13 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "sim/campaign/fault_matrix.h"
 #include "sim/campaign/fork_pool.h"
 #include "sim/campaign/ledger.h"
 #include "sim/campaign/mutant_list.h"
 #include "sim/campaign/one_run.h"
 #include "sim/campaign/text_file.h"
+#include "sim/operator_tier/operator.h"
 
 namespace jfs::sim {
 namespace {
@@ -118,9 +120,28 @@ class UnattendedCampaign {
     return absl::OkStatus();
   }
 
+  // Returns fresh seeds of the operator tier that aim at pairs which have not met.
+  std::vector<uint64_t> ChooseAimedSeeds(RunOptions run) {
+    constexpr size_t kEnoughForRound = 64;
+    const auto unmet = FaultMatrix(ledger_.overlaps).ListUnmet();
+    std::vector<uint64_t> seeds;
+    for (int left = 2'000'000; left > 0 && !unmet.empty() && seeds.size() < kEnoughForRound;
+         --left) {
+      run.seed = ledger_.next_seed++;
+      const std::optional<Aim> aim = FindAim(run.seed);
+      if (aim.has_value() &&
+          unmet.contains({std::string(aim->activity), std::string(FaultName(aim->fault))}) &&
+          DrawConfig(run).faults.Has(aim->fault))
+        seeds.push_back(run.seed);
+    }
+    return seeds;
+  }
+
   // Returns whether it has reached something new.
   absl::StatusOr<bool> RunRound(Tier tier) {
     JFS_ASSIGN_OR_RETURN(CampaignOptions plan, PlanSeeds(tier, ledger_.next_seed, UINT32_MAX));
+    if (tier == Tier::kOperator && ++operator_rounds_ % 2 == 0)
+      plan.chosen_seeds = ChooseAimedSeeds(plan.run);
     plan.stopped = [this, end = Elapsed() + kRoundSeconds] { return IsOver() || Elapsed() > end; };
     const CampaignResult round = RunCampaign(plan, discarded_);
     const bool new_ground = ledger_.AddRound(tier, round);
@@ -181,6 +202,7 @@ class UnattendedCampaign {
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   Ledger ledger_{.next_seed = options_.first_seed};
   uint64_t passed_ = 0, failed_ = 0;  // in this invocation
+  uint64_t operator_rounds_ = 0;
 };
 
 }  // namespace

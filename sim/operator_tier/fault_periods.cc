@@ -85,6 +85,11 @@ void FaultPeriods::Await(const char* what, absl::FunctionRef<bool()> reached) co
   }
 }
 
+void FaultPeriods::AwaitCalm() const {
+  if (world_->now() <= period_ends_) Sleep(period_ends_ - world_->now() + 1);
+  SleepUndisturbed(0);
+}
+
 void FaultPeriods::SleepUndisturbed(Duration time) const {
   const Micros began = world_->now();
   const auto end = [&] { return std::max(began, excused_until_) + time; };

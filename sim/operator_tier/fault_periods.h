@@ -45,6 +45,8 @@ class FaultPeriods {
   bool Retry(absl::FunctionRef<bool()> attempt) const;
   // Waits until `reached` holds. Throws a Violation if it does not, long after the last fault.
   void Await(const char* what, absl::FunctionRef<bool()> reached) const;
+  // Sleeps until no period is scheduled, and the last one has worn off.
+  void AwaitCalm() const;
   // Sleeps until the cluster has had this much time in which no fault has disturbed it.
   void SleepUndisturbed(Duration time) const;
 

@@ -23,13 +23,13 @@ MirrorKind DrawKind(World* world, Dice* dice) {
 
 }  // namespace
 
-Installation::Installation(World* run, Probes* counts, const RunConfig& config)
+Installation::Installation(World* run, Probes* counts, const Setup& chosen)
     : world(run),
       probes(counts),
       dice(world, DecisionKey::Of(6000)),
       slips(world, DecisionKey::Of(6001)),
       kind(DrawKind(world, &dice)),
-      setup(Setup::Choose(world, config)),
+      setup(chosen),
       faults(world, probes, kKindNames[static_cast<size_t>(kind)]),
       book(world, probes, &faults, &dice, kind, setup),
       users(&dice, &faults),

@@ -24,7 +24,7 @@ inline constexpr Duration kClusterMarkerTime = 5 * kSecond;
 // and the promises made to them. Procedures change it. Its functions are the steps that several
 // of them share, and may throw a Violation. For one simulated thread.
 struct Installation {
-  Installation(World* run, Probes* counts, const RunConfig& config);
+  Installation(World* run, Probes* counts, const Setup& chosen);
 
   // Starts the first cluster.
   void Install();

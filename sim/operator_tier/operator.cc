@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/base/hash.h"
 #include "sim/operator_tier/actors/actor.h"
 #include "sim/operator_tier/installation.h"
 #include "sim/operator_tier/leftovers.h"
@@ -23,6 +24,8 @@ namespace {
 constexpr uint64_t kMaxSteps = 100;
 // Its call begins a period of faults at once, so that they also meet what takes little time.
 constexpr uint64_t kFaultsCaller = 100;
+
+constexpr char kMigration[] = "migrate";
 
 // Scenarios name them by their place in this list, from 1.
 constexpr struct {
@@ -54,14 +57,33 @@ struct Procedure {
   void (*perform)(Installation*);
 };
 
+// What decides whether a procedure is possible.
+struct Situation {
+  bool bucket = false, mirror = false, raft = false, original = false;
+  size_t masters = 0;
+  bool backup = false, moment = false, replaced = false;
+  bool plain_store = false, second_volume = false, unfinalized = false;
+};
+
+Situation SituationOf(const Installation& in) {
+  const bool bucket = in.kind == MirrorKind::kBucket, raft = in.kind != MirrorKind::kJournal;
+  return {.bucket = bucket,
+          .mirror = bucket || in.kind == MirrorKind::kTablestore,
+          .raft = raft,
+          .original = raft && !in.cluster->grown(),
+          .masters = raft ? in.cluster->masters().size() : 0,
+          .backup = !in.ListWaysBack(/*backups=*/true).empty(),
+          .moment = !in.ListWaysBack(/*backups=*/false).empty(),
+          .replaced = !in.replaced.empty(),
+          .plain_store = in.setup.config.blocks.kind == BlockStoreOptions::Kind::kMap,
+          .second_volume = in.setup.second_volume,
+          .unfinalized = in.setup.unfinalized};
+}
+
 // Scenarios name them by their place in this list, from 1.
-std::vector<Procedure> ListProcedures(const Installation& in) {
-  const bool bucket = in.kind == MirrorKind::kBucket,
-             mirror = bucket || in.kind == MirrorKind::kTablestore;
-  const bool raft = in.kind != MirrorKind::kJournal, original = raft && !in.cluster->grown();
-  const size_t masters = raft ? in.cluster->masters().size() : 0;
-  const bool backup = !in.ListWaysBack(/*backups=*/true).empty();
-  const bool moment = !in.ListWaysBack(/*backups=*/false).empty();
+std::vector<Procedure> ListProcedures(const Situation& situation) {
+  const auto [bucket, mirror, raft, original, masters, backup, moment, replaced, plain_store,
+              second_volume, unfinalized] = situation;
   return {{"wait", true, &Wait},
           {"restart", true, &Restart},
           {"replace the data servers", true, &ReplaceDataServers},
@@ -85,7 +107,7 @@ std::vector<Procedure> ListProcedures(const Installation& in) {
           {"drill a recovery", bucket, &DrillRecovery},
           {"move the mirror", mirror, &MoveMirror},
           {"move the store", true, &MoveStore},
-          {"revive", !in.replaced.empty(), &Revive},
+          {"revive", replaced, &Revive},
           {"step a clock", true, &StepClock},
           {"mistype the retention", bucket && masters > 1, &MistypeRetention},
           {"recover pipelines", true, &RecoverPipelines},
@@ -104,23 +126,42 @@ std::vector<Procedure> ListProcedures(const Installation& in) {
           {"recover with a synchronous mirror", mirror, &RecoverSynchronousMirror},
           {"recover under writers", mirror, &RecoverUnderWriters},
           {"drain under a writer", true, &DrainUnderWriter},
-          {"search for orphans", in.setup.config.blocks.kind == BlockStoreOptions::Kind::kMap,
-           &SearchOrphans},
-          {"lose the second store", in.setup.second_volume, &LoseSecondStore},
-          {"finalize the upgrade", in.setup.unfinalized, &Finalize}};
+          {"search for orphans", plain_store, &SearchOrphans},
+          {"lose the second store", second_volume, &LoseSecondStore},
+          {"finalize the upgrade", unfinalized, &Finalize}};
+}
+
+uint64_t NumberOf(void (*perform)(Installation*)) {
+  const std::vector<Procedure> all = ListProcedures({});
+  return std::ranges::find(all, perform, &Procedure::perform) - all.begin() + 1;
+}
+
+Setup::Odds OddsFor(const std::optional<Aim>& aim) {
+  Setup::Odds odds;
+  if (!aim.has_value()) return odds;
+  odds.dense_faults = 25;
+  odds.migration = aim->activity == kMigration ? 100 : 0;
+  odds.unfinalized = aim->procedure == NumberOf(&Finalize) ? 100 : 0;
+  if (aim->procedure == NumberOf(&LoseSecondStore) ||
+      (aim->feature != 0 && kFeatures[aim->feature - 1].make == &MakeVolumeActor))
+    odds.second_volume = 100;
+  return odds;
 }
 
 // Chooses the procedures and features of a run, or replays them from a scenario.
 class Operator {
  public:
   Operator(World* world, Probes* probes, const RunConfig& config)
-      : world_(world), in_(world, probes, config) {}
+      : world_(world),
+        aim_(FindAim(config.options.seed)),
+        in_(world, probes, Setup::Choose(world, config, OddsFor(aim_))) {}
 
   void Run();
   const std::string& history() const { return in_.history; }
 
  private:
-  uint64_t NumberOf(void (*perform)(Installation*)) const;
+  void Wander();
+  void Pursue();
   // The users work, and the operator performs one procedure.
   void Step(uint64_t number);
   // The decisions of these two depend on `step`, so they stay when the shrinker drops other calls.
@@ -136,18 +177,15 @@ class Operator {
   void CheckSpaceReturns();
 
   World* const world_;
+  const std::optional<Aim> aim_;
   Installation in_;
   std::optional<Migrator> migrator_;
   std::map<uint64_t, std::unique_ptr<Actor>> actors_;
   std::string last_procedure_;
 };
 
-uint64_t Operator::NumberOf(void (*perform)(Installation*)) const {
-  const std::vector<Procedure> all = ListProcedures(in_);
-  return std::ranges::find(all, perform, &Procedure::perform) - all.begin() + 1;
-}
-
 void Operator::Run() {
+  if (aim_.has_value()) world_->Amplify(aim_->fault, 12);
   in_.Install();
   if (in_.setup.migration) MoveIn();
   in_.users.Put(kHeirloom);
@@ -161,14 +199,9 @@ void Operator::Run() {
       Replay(step);
     }
   } else {
-    const uint64_t steps = in_.dice.Between(2, 10);
     // Only this gives the data servers a cache.
     if (in_.dice.Percent(25)) Perform(NumberOf(&ReconfigureDataServers), 0);
-    RunActors(0);
-    for (uint64_t step = 1; step <= steps; ++step) {
-      Step(step);
-      RunActors(step);
-    }
+    aim_.has_value() ? Pursue() : Wander();
   }
   if (migrator_.has_value()) migrator_->Verify(in_.production());
   for (const auto& [feature, actor] : actors_) actor->Finish(in_.production());
@@ -176,10 +209,37 @@ void Operator::Run() {
   CheckSpaceReturns();
 }
 
+void Operator::Wander() {
+  const uint64_t steps = in_.dice.Between(2, in_.dice.Between(2, 10));
+  RunActors(0);
+  for (uint64_t step = 1; step <= steps; ++step) {
+    Step(step);
+    RunActors(step);
+  }
+}
+
+void Operator::Pursue() {
+  const auto is_impossible = [this] {
+    return aim_->procedure != 0 && !ListProcedures(SituationOf(in_))[aim_->procedure - 1].possible;
+  };
+  for (uint64_t step = 1; step <= 2; ++step) {
+    Work(step);
+    for (const auto prerequisite : {&BackUp, &AddMasters, &RecoverInAHurry}) {
+      if (is_impossible()) Perform(NumberOf(prerequisite), step);
+    }
+    if (is_impossible()) return;
+    // The oracles are stricter without faults, so the other half of the seeds does without.
+    in_.faults.AwaitCalm();
+    if (world_->faults().Has(aim_->fault)) BeginFaults(step);
+    if (aim_->procedure != 0) Perform(aim_->procedure, step);
+    if (aim_->feature != 0) RunActor(aim_->feature, step);
+  }
+}
+
 void Operator::MoveIn() {
   Dice dice(world_, DecisionKey::Of(6011));
   in_.history += ", migrate";
-  in_.faults.SetProcedure("migrate");
+  in_.faults.SetProcedure(kMigration);
   migrator_.emplace(Dice(world_, dice.Next()));
   for (uint64_t left = dice.Between(1, 3); left > 0; --left) {
     if (dice.Percent(50)) in_.faults.BeginNow(Dice(world_, dice.Next()));
@@ -206,7 +266,7 @@ void Operator::Replay(const Incident& call) {
 
 void Operator::Step(uint64_t number) {
   Work(number);
-  const std::vector<Procedure> procedures = ListProcedures(in_);
+  const std::vector<Procedure> procedures = ListProcedures(SituationOf(in_));
   Dice choice(world_, DecisionKey::Of(6006, number));
   uint64_t next = 0;
   do {
@@ -239,7 +299,7 @@ void Operator::Work(uint64_t step) {
 }
 
 void Operator::Perform(uint64_t procedure, uint64_t step) {
-  const std::vector<Procedure> procedures = ListProcedures(in_);
+  const std::vector<Procedure> procedures = ListProcedures(SituationOf(in_));
   const auto [name, possible, perform] = procedures[(procedure - 1) % procedures.size()];
   // The shrinker has dropped what it needs.
   if (!possible) return;
@@ -262,8 +322,9 @@ void Operator::RunActors(uint64_t number) {
   // Their oracles would find the defects that the rules of the last release keep.
   if (!in_.IsFinalized()) return;
   Dice swarm(world_, DecisionKey::Of(6004));
+  const uint64_t percent = swarm.Between(5, 40);
   for (uint64_t feature = 1; feature <= std::size(kFeatures); ++feature) {
-    const bool drawn = swarm.Percent(30);
+    const bool drawn = swarm.Percent(percent);
     if (kFeatures[feature - 1].make == &MakeVolumeActor ? !in_.setup.second_volume : !drawn)
       continue;
     MayBeginFaults(kMaxSteps * feature + number, 4);
@@ -306,6 +367,19 @@ void Operator::CheckSpaceReturns() {
 }
 
 }  // namespace
+
+std::optional<Aim> FindAim(uint64_t seed) {
+  if (seed % 2 == 0) return std::nullopt;
+  static const auto& procedures = *new std::vector(ListProcedures({}));
+  const uint64_t count = procedures.size() + std::size(kFeatures) + 1, turn = seed / 2;
+  // The seed's remainder also chooses the store, so each round begins one place later.
+  const uint64_t place = (turn + turn / count) % count;
+  const auto fault = static_cast<FaultKind>(Mix64(seed) % kFaultKinds);
+  if (place < procedures.size()) return Aim{procedures[place].name, fault, place + 1};
+  const uint64_t feature = place - procedures.size();
+  if (feature < std::size(kFeatures)) return Aim{kFeatures[feature].name, fault, 0, feature + 1};
+  return Aim{kMigration, fault};
+}
 
 void RunOperatorTier(World* world, Probes* probes, const RunConfig& config) {
   Operator person(world, probes, config);

@@ -6,7 +6,7 @@
 
 namespace jfs::sim {
 
-Setup Setup::Choose(World* world, const RunConfig& config) {
+Setup Setup::Choose(World* world, const RunConfig& config, const Odds& odds) {
   const auto choose = [world](uint64_t number, uint64_t percent, const char* name) {
     const Schedule* const planned = world->director().planned();
     const auto is_it = [number](const Incident& one) {
@@ -21,18 +21,18 @@ Setup Setup::Choose(World* world, const RunConfig& config) {
     return true;
   };
   Setup setup{config};
-  setup.tuned = choose(1, 35, "small buffers");
-  setup.dense_faults = choose(2, 15, "dense faults");
+  setup.tuned = choose(1, odds.tuned, "small buffers");
+  setup.dense_faults = choose(2, odds.dense_faults, "dense faults");
   // These strike at rare steps, or seldom, so they would miss the short procedures.
   using enum FaultKind;
   for (const FaultKind rare : {kInstallCrash, kSendCrash, kCallPause, kStateSlow, kNetCorrupt,
                                kNoThread, kTablestoreDenied, kTablestoreGarbled, kDiskLost}) {
     if (setup.dense_faults) world->Amplify(rare, 6);
   }
-  setup.migration = choose(3, 10, "a migration");
+  setup.migration = choose(3, odds.migration, "a migration");
   // A migration needs a cluster with one namespace.
-  setup.second_volume = !setup.migration && choose(4, 25, "a second volume");
-  setup.unfinalized = choose(5, 15, "an unfinalized upgrade");
+  setup.second_volume = !setup.migration && choose(4, odds.second_volume, "a second volume");
+  setup.unfinalized = choose(5, odds.unfinalized, "an unfinalized upgrade");
   return setup;
 }
 

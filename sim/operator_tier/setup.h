@@ -12,8 +12,13 @@ namespace jfs::sim {
 struct Setup {
   static constexpr uint64_t kCaller = 101;
 
+  // The chance of each choice below, in percent.
+  struct Odds {
+    uint64_t tuned = 35, dense_faults = 15, migration = 10, second_volume = 25, unfinalized = 15;
+  };
+
   // `config` must outlive the result.
-  static Setup Choose(World* world, const RunConfig& config);
+  static Setup Choose(World* world, const RunConfig& config, const Odds& odds);
 
   // With `tuned`, these replace production's buffers, batches and pages by the seed's.
   void Tune(node::Config* master) const;
