@@ -38,12 +38,13 @@ SOURCES = {
     "core/ns/tree": "retired_objects",
     "core/raft": "durability",
 }
-# The batches of one round of the sample: arguments, and seeds for about half a CPU second.
-ROUND = [("--tier pipeline", 150), ("--tier operator", 1), ("--tier slots", 40), ("--tier operator", 1), ("", 1),
-         ("--tier operator", 1), ("--tier namespace", 4), ("--tier pipeline", 150), ("--tier operator", 1),
-         ("--tier mirror", 40), ("--tier operator", 1), ("--tier operator", 1), ("--tier journal", 20), ("raft", 300)]
+# The batches of one round of the sample: arguments, and seeds for about a third of a CPU second. In the tier operator, odd
+# seeds are short and go through all procedures and features, so they get a sequence of their own.
+AIMED, LONG, PIPELINE = ("--tier operator", "odd"), ("--tier operator", "even"), ("--tier pipeline", 150)
+ROUND = [PIPELINE, *[AIMED] * 3, ("--tier slots", 40), *[AIMED] * 3, ("--tier namespace", 4), LONG, PIPELINE, *[AIMED] * 3,
+         ("--tier mirror", 40), *[AIMED] * 3, ("--tier journal", 20), LONG, ("raft", 300), ("", 1)]
 # A mutant that makes one seed take this long, and five times as long as its whole batch, counts as killed.
-HANG_CPU_SECONDS = 8
+HANG_CPU_SECONDS = 4
 # Most of the time goes to mutants that survive, so this many share their runs.
 GROUP_SIZE = 25
 # JFS_MUTANT lists the active ones. Without it, each process prints those that would have struck.
@@ -102,6 +103,7 @@ class Trial:
         """Runs a batch up to its first failure. Returns whether it has passed, its output, and its CPU seconds."""
         command = ["prlimit", f"--cpu={limit}", f"--as={8 << 30}", "--core=0", self.directory / "nssim", *batch.split()]
         with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", start_new_session=True,
+                              cwd=self.directory / "tree",
                               env={"JFS_MUTANT": ",".join(map(str, mutants))} if mutants else {}) as child:
             lines = []
             for line in child.stdout:
@@ -129,8 +131,15 @@ class Trial:
             oracle = re.search(r"FAILED: ([\w-]+)", output)
             yield mutants[0], oracle[1] if oracle else "process", seconds
             return
-        for half in mutants[::2], mutants[1::2]:
-            yield from self.find_killed(batch, half, limit)
+        # The seed that has failed is quicker to repeat than its batch.
+        seed = re.search(r"^seed (\d+) FAILED", output, re.MULTILINE)
+        alone = re.sub(r"\d+\.\.\d+$", f"{seed[1]}..{seed[1]}", batch) if seed else batch
+        killed = [one for half in (mutants[::2], mutants[1::2]) for one in self.find_killed(alone, half, limit)]
+        yield from ((mutant, oracle, max(seconds, own)) for mutant, oracle, own in killed)
+        rest = [one for one in mutants if one not in (mutant for mutant, _, _ in killed)]
+        if alone != batch:
+            for part in filter(None, [rest] if killed else [rest[::2], rest[1::2]]):
+                yield from self.find_killed(batch, part, limit)
 
     def judge(self, group, surveys):
         """Returns the verdict of each mutant, and its evidence. Each is charged the whole time of a shared run."""
@@ -152,10 +161,16 @@ def describe(path, text, site):
 
 
 def list_batches(rounds):
-    last_seed = collections.Counter()
+    # Those with capital letters need a planted bug.
+    yield from (f"check {path.relative_to(ROOT)}" for path in sorted(ROOT.glob("sim/testdata/scenarios/[a-z]*.txt")))
+    turns = collections.Counter()
     for arguments, seeds in ROUND * rounds:
-        yield f"{arguments} --seeds {last_seed[arguments] + 1}..{last_seed[arguments] + seeds}".strip()
-        last_seed[arguments] += seeds
+        turn = turns[arguments, seeds] = turns[arguments, seeds] + 1
+        if seeds in ("odd", "even"):
+            first = last = 2 * turn - (seeds == "odd")
+        else:
+            first, last = (turn - 1) * seeds + 1, turn * seeds
+        yield f"{arguments} --seeds {first}..{last}".strip()
 
 
 def positive(text):
