@@ -11,10 +11,8 @@ namespace jfs::mirror {
 namespace {
 
 // See UploadStatus::rival_lineage.
-uint64_t FindRivalLineage(const Writer& writer, const Fence& fence,
-                          std::optional<uint64_t> own_chain) {
+uint64_t FindRivalLineage(const Writer& writer, const Fence& fence, bool diverged) {
   if (fence.state == FenceState::kSealed) return fence.lineage + 1;
-  const bool diverged = own_chain.has_value() && *own_chain != fence.chain;
   return fence.cluster != writer.cluster || diverged ? fence.lineage : 0;
 }
 
@@ -80,8 +78,11 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
   if (!io_->state_ok()) return std::nullopt;
   TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own_chain, StillClaims());
   if (take.kind == TakeOver::Kind::kRefused) {
-    if (fence.has_value())
-      io_->status().rival_lineage = FindRivalLineage(writer_, *fence, own_chain);
+    if (fence.has_value()) {
+      const bool diverged =
+          own_chain.has_value() ? *own_chain != fence->chain : EndsWithinRow(*fence);
+      io_->status().rival_lineage = FindRivalLineage(writer_, *fence, diverged);
+    }
     return refuse(take.problem, Event::Severity::kError);
   }
   if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
@@ -123,15 +124,26 @@ bool FenceAcquirer::IsLeased(const std::optional<Fence>& fence) const {
 
 std::optional<uint64_t> FenceAcquirer::OwnChain(uint64_t sequence) {
   const OutboxEnd end = io_->outbox_end();
-  if (sequence > end.last) return std::nullopt;
   if (sequence == end.last) return end.chain;
+  const std::optional<RowStart> row = FindRowAfter(sequence);
+  if (!row.has_value() || row->first != sequence + 1) return std::nullopt;
+  return row->previous_chain;
+}
+
+bool FenceAcquirer::EndsWithinRow(const Fence& fence) {
+  const std::optional<RowStart> row = FindRowAfter(fence.last);
+  return row.has_value() && row->first <= fence.last;
+}
+
+std::optional<FenceAcquirer::RowStart> FenceAcquirer::FindRowAfter(uint64_t sequence) {
+  if (sequence >= io_->outbox_end().last) return std::nullopt;
   std::vector<std::string> rows;
   outbox::OutboxRow row;
   if (!io_->CheckState(io_->state().ReadOutbox(sequence + 1, 1, &rows)) || rows.empty() ||
-      !outbox::DecodeOutboxRow(rows.front(), &row) || row.first != sequence + 1) {
+      !outbox::DecodeOutboxRow(rows.front(), &row)) {
     return std::nullopt;
   }
-  return row.previous_chain;
+  return RowStart{row.first, row.previous_chain};
 }
 
 std::optional<AcquiredFence> FenceAcquirer::OnWritten(const Ledger::Result& result,
