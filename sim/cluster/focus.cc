@@ -110,6 +110,7 @@ void FitToMirror(Random& random, RunConfig& config) {
   mirror::LoadLimits& load = config.node.mirror.load_limits;
   load.quiet_time = 2 * kSecond;
   load.give_again = load.retry_longest = kSecond;
+  upload.bucket.shares_clock = random.Chance(1, 3);
 }
 
 void FitToJournal(Random& random, RunConfig& config) {

@@ -12,6 +12,7 @@
 
 #include "core/base/concat.h"
 #include "core/mirror/bucket/layout.h"
+#include "core/mirror/bucket/manifest.h"
 #include "core/mirror/position.h"
 #include "core/mirror/tablestore/rows/tables.h"
 #include "sim/mirror_store/slot_oracles.h"
@@ -36,6 +37,16 @@ constexpr Duration kBound = 60 * kSecond;
 constexpr uint64_t kForkTerm = 1000;
 
 enum MirrorActor : uint64_t { kWriter, kBackfiller, kRecoverer, kIntruder, kCloner };
+
+// Returns the position that follows these words in an error.
+std::optional<uint64_t> FindPosition(const std::string& error, std::string_view words) {
+  const size_t at = error.find(words);
+  if (at == std::string::npos) return std::nullopt;
+  const std::string rest = error.substr(at + words.size());
+  size_t digits = 0;
+  const uint64_t lineage = std::stoull(rest, &digits);
+  return mirror::PositionOf(lineage, std::stoull(rest.substr(digits + 1)));
+}
 
 class MirrorRun {
  public:
@@ -95,11 +106,16 @@ class MirrorRun {
     return length;
   }
 
-  // Either clock jumps past the retention, but not both.
+  // Either clock jumps past the retention, but not both unless they are the same.
   void PlanClockStep() {
     const bool of_store = dice_.Percent(50);
     world_->After(dice_.Between(0, config_.safety_time), [this, of_store] {
       constexpr Duration kStep = 7200 * kSecond;
+      if (config_.node.mirror.upload_limits.bucket.shares_clock) {
+        world_->Trace("!clock", "the shared one jumps");
+        site_.clock_ahead = kStep;
+        return bucket_->StepClock(kStep);
+      }
       world_->Trace("!clock", of_store ? "the store's jumps" : "the leaders' jump");
       store_clock_stepped_ = of_store;
       if (of_store) return bucket_->StepClock(kStep);
@@ -210,10 +226,12 @@ class MirrorRun {
       history.CutAfter(sealed.last);
       mirror::Recovered claim{sealed.lineage, sealed.last, sealed.chain};
       if (bucket_ != nullptr) claim = {sealed.slot.lineage, sealed.last, sealed.chain, sealed};
-      writers_.emplace_back(
-          &site_,
-          mirror::Writer{.cluster = cluster.name(), .lineage = claim.lineage + 1, .claim = claim},
-          std::move(history));
+      writers_.emplace_back(&site_,
+                            mirror::Writer{.cluster = cluster.name(),
+                                           .lineage = claim.lineage + 1,
+                                           .claim = claim,
+                                           .claim_only = dice_.Percent(15)},
+                            std::move(history));
     }
   }
 
@@ -377,11 +395,44 @@ class MirrorRun {
     };
     Await("the mirror does not become complete", settled);
     CheckMirror();
+    CheckRefusalsExplained();
     const bool lives = fence_->state == mirror::FenceState::kOpen && Owner()->leader().leads();
     if (lives && dice_.Percent(10))
       bucket_ != nullptr ? CheckGarbageIsCollected() : CheckNothingIsLeft();
     if (lives && bucket_ != nullptr && config_.faults.Has(FaultKind::kStoreUnfit)) BecomeUnfit();
+    if (lives && bucket_ != nullptr && dice_.Percent(10)) return LoseCheckpoint();
     if (!lives || dice_.Percent(20)) LoseEverything();
+  }
+
+  // This is how the masters learn that they were replaced or rolled back.
+  void CheckRefusalsExplained() {
+    for (const WritingCluster& cluster : intruders_) {
+      const mirror::UploadStatus status = cluster.status();
+      const WritingCluster* const original = Find(cluster.writer().cluster);
+      if (status.phase != UploadPhase::kRefused ||
+          (original != nullptr && original->writer().lineage != cluster.writer().lineage))
+        continue;
+      if (status.rival_lineage == 0 && status.found_ahead == 0)
+        Violate("mirror", "a refusal names neither a rival nor a rollback: " + status.problem);
+    }
+  }
+
+  // The writer must notice that, and repair the mirror.
+  void LoseCheckpoint() {
+    world_->RunUntil(20 * kSecond, [] { return false; });  // deposed leaders end
+    const mirror::CheckpointId lost = fence_->manifest;
+    if (lost.writer == 0 || config_.node.mirror.upload_limits.bucket.retention > kBound) return;
+    std::vector<std::string> names = {mirror::ManifestName(lost)};
+    const auto manifest = mirror::DecodeManifest(bucket_->objects().at(names.front()).body);
+    for (const mirror::TableRef& table : manifest->tables)
+      names.push_back(mirror::TableName(table.id));
+    const std::string name = names[dice_.Between(0, names.size() - 1)];
+    world_->Trace("!bucket", name + " is lost");
+    bucket_->objects().erase(name);
+    site_.corrupt = true;
+    Await("a lost checkpoint is not replaced",
+          [&] { return bucket_->slots().rbegin()->second.fence.manifest != lost; });
+    LoseEverything();
   }
 
   void LoseEverything() {
@@ -478,16 +529,15 @@ class MirrorRun {
     if (failure.empty() || shorter) return;
     if (!absl::StrContains(failure, name))
       Violate("corruption", Concat("the error does not name ", name, ": ", failure));
-    constexpr std::string_view kOffer = "last good position is ";
-    const size_t offer = failure.find(kOffer);
-    if (offer == std::string::npos || absl::StrContains(failure, "move that object away")) return;
-    size_t digits = 0;
-    const uint64_t lineage = std::stoull(failure.substr(offer + kOffer.size()), &digits);
-    const uint64_t sequence = std::stoull(failure.substr(offer + kOffer.size() + digits + 1));
-    const LoadingCluster& second = load({.position = mirror::PositionOf(lineage, sequence)});
-    site_.probes->Hit(Probe::kLastGoodLoaded, second.loaded() ? 1 : 0);
-    if (!second.loaded() && !backfilled_ && fence_->slot.branched == 0)
-      Violate("corruption", Concat("after: ", failure, "; then: ", *second.failure()));
+    const std::optional<uint64_t> offer = FindPosition(failure, "last good position is ");
+    if (!offer.has_value() || absl::StrContains(failure, "move that object away")) return;
+    const LoadingCluster* second = &load({.position = offer});
+    // If the object is the first of its lineage, only the refusal knows what came before.
+    if (const auto next = FindPosition(second->failure().value_or(""), "position before it is "))
+      second = &load({.position = next});
+    site_.probes->Hit(Probe::kLastGoodLoaded, second->loaded() ? 1 : 0);
+    if (!second->loaded() && !backfilled_ && fence_->slot.branched == 0)
+      Violate("corruption", Concat("after: ", failure, "; then: ", *second->failure()));
   }
 
   // A corrupt mirror must not crash or hang a master. The loader must notice a corrupt journal;

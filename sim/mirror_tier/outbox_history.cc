@@ -92,7 +92,7 @@ absl::Status OutboxReader::ReadOutbox(uint64_t first, uint64_t max_bytes,
                                       std::vector<std::string>* rows) {
   uint64_t bytes = 0;
   for (const OutboxHistory::Entry& entry : entries_) {
-    if (entry.row.first < first || entry.row.last <= trimmed_) continue;
+    if (entry.row.last < first || entry.row.last <= trimmed_) continue;
     bytes += entry.bytes.size();
     if (!rows->empty() && bytes > max_bytes) break;
     rows->push_back(entry.bytes);

@@ -6,6 +6,7 @@
 #include "core/base/concat.h"
 #include "core/base/random.h"
 #include "sim/mirror_store/slot_oracles.h"
+#include "sim/mirror_tier/retry_oracle.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -18,7 +19,8 @@ class WritingCluster::Leader final : public MirrorProcess {
         cluster_(cluster),
         writer_(cluster->writer_),
         uploader_(cluster->site_->config->node.mirror.destination(), limits, cluster->writer_,
-                  cluster->site_->config->options.bugs) {
+                  cluster->site_->config->options.bugs),
+        retries_(limits.retry_first) {
     CatchUp();
   }
 
@@ -33,14 +35,20 @@ class WritingCluster::Leader final : public MirrorProcess {
   Effects StepMachine(Micros now, std::span<const mirror::CallEnded> ended) override {
     if (leads()) CatchUp();
     OutboxReader reader(cluster_->history_, entries_, trimmed_);
-    mirror::UploadOutput out =
-        uploader_.Step(now, cluster_->site_->wall(), reader.end(), &reader, ended);
+    const mirror::OutboxEnd end = writer_.claim_only ? mirror::OutboxEnd() : reader.end();
+    mirror::UploadOutput out = uploader_.Step(now, cluster_->site_->wall(), end, &reader, ended);
+    retries_.AfterStep(now, ended, out.calls, status());
     if (!out.fatal.ok()) Violate("stopped", Concat(name(), ": ", out.fatal.ToString()));
     const MirrorBucket* const bucket = cluster_->site_->service->bucket();
-    if (bucket != nullptr && !cluster_->site_->corrupt)
+    if (bucket != nullptr && !cluster_->site_->corrupt && !writer_.claim_only)
       CheckCounted(*bucket, writer_, status().revision);
     if (out.progress.has_value()) SeeProgress(*out.progress);
-    if (leads() && out.admitted) {
+    if (leads() && out.admitted && writer_.claim_only) {
+      if (status().phase != mirror::UploadPhase::kDone)
+        Violate("mirror", "a cluster without a mirror goes on after its claim");
+      // The first leader crashes before the cluster has committed the claim.
+      writer_.term == 1 ? Crash("after its claim") : Kill();
+    } else if (leads() && out.admitted) {
       cluster_->admitted_ = true;
       cluster_->writer_.claim.reset();
     }
@@ -60,6 +68,7 @@ class WritingCluster::Leader final : public MirrorProcess {
   WritingCluster* const cluster_;
   const mirror::Writer writer_;
   mirror::Uploader uploader_;
+  RetryOracle retries_;
   // What it knows of the cluster's.
   size_t entries_ = 0;
   uint64_t trimmed_ = 0;
