@@ -16,12 +16,6 @@ using blocks::WriteStage;
 
 constexpr int kMostRecoveries = 5;
 
-absl::StatusOr<blocks::Ack> AwaitPacketAck(Pipe* pipe) {
-  absl::StatusOr<blocks::Ack> ack = pipe->AwaitAck();
-  while (ack.ok() && ack->sequence == blocks::kHeartbeatSequence) ack = pipe->AwaitAck();
-  return ack;
-}
-
 }  // namespace
 
 BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::string>* excluded)
@@ -69,6 +63,7 @@ blocks::WriteOperation BlockStreamer::OperationOf(WriteStage stage, uint64_t new
 bool BlockStreamer::Connect(WriteStage stage, uint64_t new_stamp) {
   pipes_.clear();
   connected_ = site_->world->now();
+  heartbeats_ = 0;
   since_ = site_->oracle->Now();
   const std::vector<std::string>& servers = job_.servers;
   for (size_t i = 0; i < (job_.fan_out ? servers.size() : 1); ++i) {
@@ -180,7 +175,9 @@ blocks::Packet BlockStreamer::NextPacket(uint64_t* offset, std::string* bytes) {
   *offset = std::min(job_.bytes, *offset);
   sent_ = std::max(sent_, *offset);
   *bytes = BlockContent(job_.block.id, job_.holder, begin, *offset - begin);
-  *bytes += blocks::SumsOf({}, *bytes);
+  // WebHDFS leaves the checksums to the server.
+  if (job_.block.id % 8 != 0 || site_->world->faults().Has(FaultKind::kNetCorrupt))
+    *bytes += blocks::SumsOf({}, *bytes);
   const std::string_view view = *bytes;
   return {++sequence_, begin, view.substr(0, *offset - begin), view.substr(*offset - begin),
           dice_->Percent(25)};
@@ -242,6 +239,16 @@ void BlockStreamer::SendLateHeartbeat() {
                              job_.block.id, " before its writer"));
 }
 
+absl::StatusOr<blocks::Ack> BlockStreamer::AwaitPacketAck(Pipe* pipe) {
+  absl::StatusOr<blocks::Ack> ack = pipe->AwaitAck();
+  for (; ack.ok() && ack->sequence == blocks::kHeartbeatSequence; ack = pipe->AwaitAck()) {
+    const Duration age = site_->world->now() - connected_;
+    if (++heartbeats_ > pipes_.size() * (1 + 20 * age / site_->options.pipeline_timeout))
+      Violate("cost", "a pipeline floods its writer with heartbeats");
+  }
+  return ack;
+}
+
 bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
   for (const blocks::Packet& packet : packets) {
     for (const auto& pipe : pipes_) (void)pipe->Send(packet);
@@ -273,8 +280,10 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
     bad_ = job_.servers.at(i);
     bad_restarts_ = ack->replies[i] == blocks::AckStatus::kRestart;
     const DataServer& blamed = *site_->servers.at(bad_);
-    if (i == 0 || bad_restarts_ || blamed.TroubledSince(connected_) ||
-        blamed.FencedSince(connected_) || site_->last_takeover >= connected_) {
+    // Each server of a fan-out writer calls itself the first.
+    if (job_.fan_out || (bad_restarts_ ? blamed.MayLeaveSince(connected_) : i == 0) ||
+        blamed.TroubledSince(connected_) || blamed.FencedSince(connected_) ||
+        site_->last_takeover >= connected_) {
       return false;
     }
     Violate("pipeline", Concat("the pipeline of block ", job_.block.id, " blames server ", i + 1,
@@ -317,7 +326,10 @@ void BlockStreamer::SkipBytes() {
   const std::string sums = blocks::SumsOf({}, "x");
   (void)pipes_.front()->Send({++sequence_, sent_ + blocks::kChunkBytes, "x", sums});
   bad_ = job_.servers.front();
-  const absl::StatusOr<blocks::Ack> ack = AwaitPacketAck(pipes_.front().get());
+  absl::StatusOr<blocks::Ack> ack = AwaitPacketAck(pipes_.front().get());
+  // The error must be its last word.
+  if (ack.ok() && ack->replies.front() == blocks::AckStatus::kError)
+    ack = pipes_.front()->AwaitAck();
   if (!ack.ok() || ack->replies.front() != blocks::AckStatus::kOk) return;
   if (ack->sequence == blocks::kRestartSequence) return;
   Violate("pipeline",

@@ -53,6 +53,8 @@ class BlockStreamer {
   bool Idle();
   bool Exchange(const std::vector<blocks::Packet>& packets);
   bool CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t sequence);
+  // Skips heartbeats.
+  absl::StatusOr<blocks::Ack> AwaitPacketAck(Pipe* pipe);
   blocks::Packet NextPacket(uint64_t* offset, std::string* bytes);
 
   // Fails if the masters refuse, or if no server is left.
@@ -84,6 +86,7 @@ class BlockStreamer {
   std::vector<std::unique_ptr<Pipe>> pipes_;
   Micros connected_;
   ContentOracle::Tick since_ = 0;  // the same moment
+  uint64_t heartbeats_ = 0;        // since then
 };
 
 }  // namespace jfs::sim

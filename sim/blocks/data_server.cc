@@ -389,6 +389,7 @@ void DataServer::Stop(Duration down, bool replace) {
 
 bool DataServer::Drain(bool drains, Duration timeout) {
   Trace(drains ? "is drained" : "is put into service");
+  drained_ = drained_ || drains;
   const auto wanted = drains ? blocks::AdminState::kDrained : blocks::AdminState::kInService;
   for (const Micros end = Now() + timeout; Now() < end; Sleep(kSecond)) {
     const auto answer = AskOnce(*site_, client_.get(), ns::GetSafeMode{});
@@ -469,6 +470,8 @@ void DataServer::Count(blocks::Event event, uint64_t amount) {
       !faults.Has(FaultKind::kDataDiskError) && !lost_power_) {
     Violate("blocks", Concat("the cache of ", id_, " is corrupt, although its disk is sound"));
   }
+  if (event == blocks::Event::kBlockRecovered && ++recoveries_counted_ > recoveries_ended_)
+    Violate("blocks", Concat(id_, " counts a block recovery that the masters have not accepted"));
   if (event == blocks::Event::kWriterReplaced) site_->last_takeover = Now();
   if (const std::optional<Probe> probe = ProbeOf(event)) site_->probes->Hit(*probe, amount);
 }
@@ -494,6 +497,7 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
   };
   JFS_ASSIGN_OR_RETURN(blocks::MasterResponse response,
                        client_ != nullptr ? client_->Call(request) : ask_leader());
+  if (std::holds_alternative<ns::EndBlockRecovery>(request.call)) ++recoveries_ended_;
   const bool fenced = response.cluster_mode.kind == ns::ClusterMode::Kind::kSuperseded;
   fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
   return response;

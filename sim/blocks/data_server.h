@@ -117,6 +117,10 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool DamagedSince(Micros time) const { return LostDataSince(time) || absent_until_ >= time; }
   // Returns whether one process has run since then, and was not told to stop.
   bool RunsSince(Micros time) const { return node_ != nullptr && !leaving_ && started_ <= time; }
+  // Returns whether anything may have told it to leave its pipelines since then.
+  bool MayLeaveSince(Micros time) const {
+    return drained_ || TroubledSince(time) || !RunsSince(time);
+  }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
   bool FencedSince(Micros time) const { return fenced_until_ >= time; }
   // Returns what the last Stop has found: OK if no acknowledged byte needs this server.
@@ -158,7 +162,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::deque<StagingDisk> disks_;
   StagingDisk cache_disk_;
   std::string id_;
-  bool halted_ = false, leaving_ = false, lost_power_ = false;
+  bool halted_ = false, leaving_ = false, lost_power_ = false, drained_ = false;
+  uint64_t recoveries_ended_ = 0, recoveries_counted_ = 0;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
   Micros cut_off_until_;
   std::optional<absl::Status> stop_result_;
