@@ -56,6 +56,7 @@ void BlockStore::Record(const std::string& name, const std::string* bytes) {
     if (const auto gone = objects_.extract(name); gone && on_delete_) on_delete_(gone.mapped());
     return;
   }
+  ++writes_;
   if (deleted_.contains(name)) probes_->Hit(Probe::kPutsAfterDelete);
   const auto [at, added] = objects_.emplace(name, *bytes);
   if (!added) probes_->Hit(Probe::kPutsRepeated);

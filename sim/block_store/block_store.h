@@ -89,6 +89,7 @@ class BlockStore {
   const std::map<std::string, std::string>& objects() const { return objects_; }
   // Returns an object of any volume, or null.
   const std::string* FindObject(const blocks::ObjectId& id) const;
+  uint64_t writes() const { return writes_; }  // of objects, so far
   bool WasDeleted(const std::string& name) const { return deleted_.contains(name); }
   // `watcher` gets the bytes of each object right after its deletion.
   void WatchDeletions(std::function<void(const std::string&)> watcher) {
@@ -107,6 +108,7 @@ class BlockStore {
   BlockStoreOptions options_;
   Micros full_until_;
   bool down_ = false;
+  uint64_t writes_ = 0;
   std::function<void(const std::string&)> on_delete_;
   std::string uri_;
   std::map<std::string, std::string> objects_;

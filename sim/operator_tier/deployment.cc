@@ -309,7 +309,12 @@ void Deployment::SendToPeer(NodeId from, node::SendPayload payload) {
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
 
-void Deployment::Stepped(NodeId node, const Master& master, const node::Output& /*output*/) {
+void Deployment::Stepped(NodeId node, const Master& master, const node::Output& output) {
+  for (const Event& event : output.events) {
+    if (event.severity == Event::Severity::kError && master.status().serving &&
+        ++errors_[{master.status().raft.term, event.text}] > 5)
+      Violate("cost", "a leader floods its log with: " + event.text);
+  }
   if (master.status().serving) {
     serving_term_ = std::max(serving_term_, master.status().raft.term);
     committed_ = master.status().raft.commit.value;
@@ -318,6 +323,12 @@ void Deployment::Stepped(NodeId node, const Master& master, const node::Output& 
   heartbeats_.at(node).OnStep();
   ports_.OnStep(node);
   CheckCost(process(node));
+}
+
+size_t Deployment::CountErrors(std::string_view words) const {
+  return std::ranges::count_if(errors_, [words](const auto& one) {
+    return one.first.second.find(words) != std::string::npos;
+  });
 }
 
 void Deployment::CheckCost(const Process& master) {

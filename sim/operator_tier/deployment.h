@@ -7,6 +7,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/raft/raft.h"
@@ -98,6 +100,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   // Waits for it, and throws a Violation if none comes.
   Process& AwaitLeader() const;
   uint64_t mirror_requests() const { return mirror_requests_; }
+  // Returns how often a master has logged an error with these words.
+  size_t CountErrors(std::string_view words) const;
   uint64_t number() const { return number_; }
   Network& network() { return network_; }
   const std::vector<std::unique_ptr<Process>>& masters() const { return masters_; }
@@ -174,7 +178,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   std::map<NodeId, HeartbeatPort> heartbeats_;
   std::map<NodeId, Micros> cut_off_until_;
   std::optional<DamagedMaster> damaged_;
-  uint64_t committed_ = 0;  // as the last leader knew it
+  std::map<std::pair<raft::Term, std::string>, size_t> errors_;  // with their counts
+  uint64_t committed_ = 0;                                       // as the last leader knew it
   NodeId retired_, refusing_;
   std::set<std::string, std::less<>> excluded_;
   std::map<NodeId, uint64_t> commands_applied_;  // before this step

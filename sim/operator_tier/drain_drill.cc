@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/concat.h"
 #include "core/data_node/maintenance/drainer.h"
@@ -15,16 +16,16 @@ class DrainDrill {
   DrainDrill(const Production& cluster, const Promises& promises, DataServer* server, Dice* dice)
       : cluster_(cluster), promises_(promises), server_(server), dice_(dice) {}
 
-  void Run() {
-    constexpr void (DrainDrill::*kCases[])() = {&DrainDrill::DrainUnderWriter,
-                                                &DrainDrill::DrainAfterWriter,
-                                                &DrainDrill::DrainAfterDeletion,
-                                                &DrainDrill::DrainAfterRestart,
-                                                &DrainDrill::StopUnderWriter,
-                                                &DrainDrill::StopAfterRestart,
-                                                &DrainDrill::StopWithoutMasters,
-                                                &DrainDrill::StopBeforeMirror,
-                                                &DrainDrill::Evict};
+  using Case = void (DrainDrill::*)();
+  static std::vector<Case> ListCases() {
+    return {&DrainDrill::DrainIdleServer,   &DrainDrill::DrainUnderWriter,
+            &DrainDrill::DrainAfterWriter,  &DrainDrill::DrainAfterDeletion,
+            &DrainDrill::DrainAfterRestart, &DrainDrill::StopUnderWriter,
+            &DrainDrill::StopAfterRestart,  &DrainDrill::StopWithoutMasters,
+            &DrainDrill::StopBeforeMirror,  &DrainDrill::Evict};
+  }
+
+  void Run(Case one) {
     // Other replicas would be obstacles of their own.
     if (!Within(20 * kSecond, [&] { return Describe().ready && Describe().open_blocks == 0; }))
       return;
@@ -34,7 +35,7 @@ class DrainDrill {
     writer_.set_replication(alone_ ? 1 : 3);
     if (Write() && writer_.StagingOf(path_).servers.front() == server_) {
       alone_ = writer_.StagingOf(path_).servers.size() == 1;
-      (this->*kCases[dice_->Between(0, std::size(kCases) - 1)])();
+      (this->*one)();
     }
     cluster_.Require(ns::Delete{path_});
     cluster_.faults.Await("the return of a data server",
@@ -80,6 +81,10 @@ class DrainDrill {
   bool Stop(Duration time) const {
     if (!server_->RunsSince(server_->Now())) return false;
     server_->Stop(kSecond, /*replace=*/false);
+    return AwaitStop(time);
+  }
+
+  bool AwaitStop(Duration time) const {
     const bool ended = Within(time, [&] { return server_->stop_result().has_value(); });
     Expect(ended, "a stop waits for what cannot happen");
     return CheckSafe(ended && server_->stop_result()->ok());
@@ -91,11 +96,23 @@ class DrainDrill {
     Sleep(5 * kSecond);
   }
 
+  void DrainIdleServer() {
+    Expect(writer_.Close(path_).ok(), "a file cannot be closed");
+    if (!Within(20 * kSecond, [&] { return Describe().open_blocks == 0; })) return;
+    Drain(kMillisecond);
+    Sleep(kSecond * 8 / 10);
+    Expect(Describe().admin_state != blocks::AdminState::kDrained,
+           "a drain does not wait for pipelines that the masters have just chosen");
+    Expect(Drain(6 * kSecond), "the drain of an idle server does not end");
+  }
+
   void DrainUnderWriter() {
     Expect(!Drain(20 * kSecond) && Write(), "a drain fails a writer that has no replacement");
     Expect(
         Describe().obstacle.find(alone_ ? "no other replica" : "can replace") != std::string::npos,
         "a drain does not say what it waits for");
+    Expect(writer_.Writes(path_) && writer_.RecoverPipeline(path_).ok(),
+           "a drain refuses a writer that it has not evicted");
     if (dice_->Percent(50))
       return Expect(server_->Drain(false, 5 * kSecond) && Write(), "a drain cannot be cancelled");
     Expect(writer_.Close(path_).ok() && Drain(10 * kSecond), "a drain outlasts its last writer");
@@ -132,8 +149,16 @@ class DrainDrill {
   }
 
   void StopWithoutMasters() {
+    if (!server_->RunsSince(server_->Now())) return;
     server_->CutOffMasters(10 * kSecond);
-    Stop(6 * kSecond);
+    server_->Stop(kSecond, /*replace=*/false);
+    Sleep(kSecond / 2);
+    blocks::WriteOperation again = writer_.OperationOf(path_);
+    again.request.stage = blocks::WriteStage::kStreamingRecovery;
+    again.request.min_bytes = again.request.max_bytes = synced_.size();
+    const auto pipe = server_->Connect(again, {}, /*transfer=*/false, kSecond, nullptr);
+    Expect(!pipe->AwaitAnswer().status.ok(), "a server that stops accepts a writer");
+    AwaitStop(5 * kSecond);
   }
 
   void StopBeforeMirror() {
@@ -177,7 +202,8 @@ void DrillDrain(const Production& cluster, const Promises& promises, DataServer*
                 Dice* dice) {
   const auto open = std::get<ns::OpenFileList>(cluster.Require(ns::ListOpenFiles{0, "/", 1000}));
   for (const auto& file : open.files) cluster.Call(ns::RecoverLease{file.path, "operator"});
-  for (int round = 0; round < 4; ++round) DrainDrill(cluster, promises, server, dice).Run();
+  for (const auto one : DrainDrill::ListCases())
+    DrainDrill(cluster, promises, server, dice).Run(one);
 }
 
 }  // namespace jfs::sim

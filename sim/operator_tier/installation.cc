@@ -9,9 +9,6 @@
 namespace jfs::sim {
 namespace {
 
-// A promise is used only if it lasts for the whole procedure.
-constexpr Duration kProcedureTime = 70 * kSecond;
-
 constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore", "backend ots"};
 
 MirrorKind DrawKind(World* world, Dice* dice) {
@@ -43,11 +40,14 @@ void Installation::Install() {
   users.ConnectTo(rack->site());
 }
 
+bool Installation::Outlasts(const WayBack& way) const {
+  return world->now() + 70 * kSecond < way.until;
+}
+
 std::vector<WayBack> Installation::ListWaysBack(bool backups) const {
   std::vector<WayBack> usable;
   std::ranges::copy_if(promises.all(), std::back_inserter(usable), [&](const WayBack& one) {
-    return world->now() + kProcedureTime < one.until &&
-           (backups ? one.backup.has_value() : one.mirror == mirror);
+    return Outlasts(one) && (backups ? one.backup.has_value() : one.mirror == mirror);
   });
   return usable;
 }

@@ -33,7 +33,9 @@ struct Installation {
     return !setup.unfinalized || cluster->state().cluster_version() == ns::kNewestVersion;
   }
 
-  // Returns the backups or the retained moments that outlast a procedure.
+  // Returns whether the promise lasts for a whole procedure.
+  bool Outlasts(const WayBack& way) const;
+  // Returns the backups or the retained moments that do.
   std::vector<WayBack> ListWaysBack(bool backups) const;
   // REQUIRES: there is one.
   WayBack ChooseWayBack(bool backup);

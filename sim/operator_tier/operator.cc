@@ -128,7 +128,11 @@ std::vector<Procedure> ListProcedures(const Situation& situation) {
           {"drain under a writer", true, &DrainUnderWriter},
           {"search for orphans", plain_store, &SearchOrphans},
           {"lose the second store", second_volume, &LoseSecondStore},
-          {"finalize the upgrade", unfinalized, &Finalize}};
+          {"finalize the upgrade", unfinalized, &Finalize},
+          {"release the holds", raft, &ReleaseHolds},
+          {"restart in a loop", raft, &RestartOften},
+          {"start empty masters", raft, &StartEmptyMasters},
+          {"go back amid rewrites", bucket, &GoBackAmidRewrites}};
 }
 
 uint64_t NumberOf(void (*perform)(Installation*)) {

@@ -69,13 +69,9 @@ void Rack::StartWithoutStore(Duration time) {
   BlockStore* const store = std::exchange(site_.store, &empty_store_);
   CutPower(kSecond);
   Sleep(time);
-  for (const auto& server : servers_) {
-    const std::optional<blocks::DataServerInfo> self = server->DescribeIfCalm();
-    // It goes on serving its other volume.
-    const bool ready = self.has_value() && self->ready && site_.second_store == nullptr;
-    if (ready || !empty_store_.objects().empty())
-      Violate("blocks", "a data server takes an empty store for that of its cluster");
-  }
+  // They go on serving their other volume.
+  if ((IsAnyReady() && site_.second_store == nullptr) || !empty_store_.objects().empty())
+    Violate("blocks", "a data server takes an empty store for that of its cluster");
   site_.store = store;
   CutPower(kSecond);
 }
@@ -83,6 +79,13 @@ void Rack::StartWithoutStore(Duration time) {
 void Rack::Halt() {
   admin_.Kill();
   for (const auto& server : servers_) server->Halt();
+}
+
+bool Rack::IsAnyReady() const {
+  return std::ranges::any_of(servers_, [](const auto& server) {
+    const std::optional<blocks::DataServerInfo> self = server->DescribeIfCalm();
+    return self.has_value() && self->ready;
+  });
 }
 
 bool Rack::Has(const std::string& bytes, bool anywhere) const {

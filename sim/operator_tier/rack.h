@@ -44,6 +44,8 @@ class Rack final : private MasterNetwork {
   const Site& site() const { return site_; }
   // For commands that run beside the procedures.
   Threads& admin() { return admin_; }
+  // Servers that a fault troubles do not count.
+  bool IsAnyReady() const;
   // Returns whether a file on a staging disk begins with these bytes, or has them `anywhere`.
   bool Has(const std::string& bytes, bool anywhere = false) const;
 

@@ -186,6 +186,8 @@ void RollDisksBack(Installation* in) {
   // That one advises to leave safe mode.
   if (refusal == ns::Code::kSafeMode && !in->faults.Excuses(asked))
     Violate("rollback", "a refusal does not mention the rollback");
+  if (refusal == ns::Code::kSafeModeAfterRollback && in->cluster->CountErrors("rolled back") == 0)
+    Violate("rollback", "the log does not mention the rollback");
   if (in->kind != MirrorKind::kNone) return Recover(in);
   in->book.Rescue(in->cluster, in->mirror);
   (void)in->cluster->Do(ns::SetSafeMode{.on = false});
@@ -219,6 +221,22 @@ void StartCopiedDisks(Installation* in) {
     Violate("split-brain", "a copy of the disks acknowledges a write");
   rack->Halt();
   copy->CutPower();
+}
+
+// Masters that have lost their disks start as a new cluster, beside production or in its place.
+void StartEmptyMasters(Installation* in) {
+  in->OpenLog(in->dice.Percent(50));
+  in->users.ConnectTo(in->rack->site());
+  // A server that has lost its disk would rightly join them.
+  in->faults.AwaitCalm();
+  Deployment* const empty = in->book.Install(in->book.AddMirror());
+  in->WorkBeside(empty);
+  in->rack->ConnectTo(empty);
+  if (in->dice.Percent(30)) in->rack->CutPower(kSecond);
+  Sleep(2 * kCleanupTime);
+  if (in->rack->IsAnyReady()) Violate("blocks", "a data server works for empty masters");
+  empty->CutPower();
+  in->book.Connect(in->rack, in->cluster);
 }
 
 }  // namespace jfs::sim

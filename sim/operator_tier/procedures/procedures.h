@@ -20,6 +20,8 @@ void BuyTime(Installation* in);
 void Finalize(Installation* in);
 void OverflowOutbox(Installation* in);
 void LoseJournalReplicas(Installation* in);
+void ReleaseHolds(Installation* in);
+void RestartOften(Installation* in);
 
 // data_servers.cc
 void ReplaceDataServers(Installation* in);
@@ -38,6 +40,7 @@ void Recover(Installation* in);
 void RecoverWithLag(Installation* in);
 void RecoverInAHurry(Installation* in);
 void GoBack(Installation* in);
+void GoBackAmidRewrites(Installation* in);
 void LookBack(Installation* in);
 void AbandonRecovery(Installation* in);
 void UndoLongerRetention(Installation* in);
@@ -65,6 +68,7 @@ void MistypeSettings(Installation* in);
 void MisconfigureMaster(Installation* in);
 void RollDisksBack(Installation* in);
 void StartCopiedDisks(Installation* in);
+void StartEmptyMasters(Installation* in);
 
 }  // namespace jfs::sim
 

@@ -8,17 +8,24 @@
 
 namespace jfs::sim {
 
-// Each request to the mirror costs money, so an idle cluster must pace them.
+// Each request to a store costs money, so an idle cluster must pace them.
 void Wait(Installation* in) {
   constexpr uint64_t kMostRequestsPerSecond = 12;
   const Duration time = in->dice.Between(kCleanupTime, 2 * Runbook::kRetention);
+  const Micros began = in->world->now();
   Sleep(time / 2);
-  const uint64_t before = in->cluster->mirror_requests();
+  const uint64_t before = in->cluster->mirror_requests(), written = in->book.store().writes();
+  const ns::Position position = in->cluster->state().position();
   Sleep(time - time / 2);
   const uint64_t rate = (in->cluster->mirror_requests() - before) * 2 * kSecond / time;
   if (rate > kMostRequestsPerSecond && time > Runbook::kRetention &&
       in->kind != MirrorKind::kJournal)
     Violate("cost", Concat("an idle cluster sends its mirror ", rate, " requests a second"));
+  const uint64_t writes = in->book.store().writes() - written;
+  if (writes > 10 + time / (8 * kSecond) &&
+      in->cluster->state().position().packed < position.packed + 5 && !in->faults.Excuses(began))
+    Violate("cost",
+            Concat("an idle cluster writes ", writes, " objects in ", time / 2 / kSecond, " s"));
 }
 
 void Restart(Installation* in) {
@@ -98,6 +105,10 @@ void MoveStore(Installation* in) {
   in->users.ConnectTo(in->rack->site());
   in->rack->CutPower(kSecond);
   in->book.store().MoveTo(Concat("s3://moved-", in->world->now().value, "/"));
+  if (!in->setup.second_volume && in->Slips(" and tell the masters late")) {
+    Sleep(kCleanupTime);
+    if (in->rack->IsAnyReady()) Violate("blocks", "a data server takes a copy for the store");
+  }
   in->book.AwaitReady(in->cluster);
 }
 
@@ -117,6 +128,7 @@ void BuyTime(Installation* in) {
   // The time without a writer of the mirror earns no grace.
   if (!in->faults.Excuses(began))
     extend(pause + std::min(pause, Runbook::kRetention) - kCleanupTime);
+  if (in->Slips(" and back up")) BackUp(in);
   if (in->dice.Percent(50)) return Recover(in);
   (void)in->cluster->Do(ns::SetSafeMode{.on = false});
 }
@@ -160,6 +172,45 @@ void LoseJournalReplicas(Installation* in) {
   for (const auto& master : in->cluster->masters())
     master->state().Replace(in->dice.Percent(50) ? old : kv::MemoryStore::Map());
   Restart(in);
+}
+
+// A hold keeps a deleted file for just as long as the operator says.
+void ReleaseHolds(Installation* in) {
+  constexpr uint64_t kHourMillis = 3'600'000;
+  const Production cluster = in->production();
+  in->promises.all().clear();
+  cluster.Require(ns::HoldObjects{.id = ns::kAllHolds});
+  FileClient writer(&in->rack->site(), "holder");
+  const std::string path = Concat("/held-", in->world->now().value);
+  const std::string bytes = BlockContent(0, path, 0, 100);
+  cluster.Put(&writer, path, bytes);
+  if (in->promises.CountStored(bytes) < bytes.size()) return;  // a fault has cut it short
+
+  const bool inherited = in->dice.Percent(40);
+  const uint64_t id = inherited ? ns::kInheritedHold : 7;
+  cluster.Require(ns::HoldObjects{id, 0, kHourMillis});
+  cluster.Require(ns::Delete{path});
+  // Neither of these is a release.
+  cluster.Require(ns::HoldObjects{ns::kAllHolds, 0, 1});
+  if (inherited) cluster.Require(ns::HoldObjects{id, 0, 1});
+  Sleep(2 * kCleanupTime + (in->kind == MirrorKind::kBucket ? Runbook::kRetention : 0));
+  if (in->promises.CountStored(bytes) < bytes.size()) Violate("promise", "a held file is deleted");
+
+  const uint64_t how = in->dice.Between(0, inherited ? 1 : 2);
+  cluster.Require(ns::HoldObjects{how == 0 ? ns::kAllHolds : id, 0, how == 2 ? 1u : 0u});
+  const Micros end = in->world->now() + 2 * Runbook::kBackupHold;
+  for (; in->promises.CountStored(bytes) == bytes.size(); Sleep(kCleanupTime)) {
+    if (in->world->now() > end) Violate("garbage", "a file outlasts the release of its hold");
+  }
+}
+
+// Each election leaves a record against rollbacks, which must go once the store has confirmed it.
+void RestartOften(Installation* in) {
+  constexpr uint64_t kKept = ns::ReserveStamps::kKeptGaps;
+  for (uint64_t starts = 0; starts < kKept + 8; ++starts) in->book.Restart(in->cluster, in->mirror);
+  Restart(in);
+  in->faults.Await("the confirmation of the elections",
+                   [in] { return in->cluster->state().authority().gaps.size() <= kKept; });
 }
 
 }  // namespace jfs::sim

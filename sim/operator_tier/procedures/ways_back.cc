@@ -94,6 +94,28 @@ void GoBack(Installation* in) {
     Violate("open-files", "a sync is acknowledged for a file that does not exist");
 }
 
+// The store has later versions of a block that was open then, and only some of them continue it.
+void GoBackAmidRewrites(Installation* in) {
+  const std::string log = in->OpenLog(in->dice.Percent(50));
+  in->WorkAndNoteMoment();
+  const WayBack moment = in->promises.all().back();
+  for (uint64_t left = in->dice.Between(2, 7); left > 0; --left) {
+    const uint64_t change = in->dice.Between(0, 3);
+    if (change == 0) in->users.Rewrite(log);
+    if (change == 1) in->users.RecoverPipelines();
+    if (change == 2 || !in->users.Writes(log)) in->users.CloseAll();
+    in->users.Sync(log);
+  }
+  if (in->dice.Percent(50)) in->users.CloseAll();
+  Sleep(in->dice.Between(0, 1) * kCleanupTime);
+  in->book.AwaitSynced(in->cluster);
+  if (!in->Outlasts(moment)) return;
+  in->LoseMasters();
+  RecoverTo(in, moment);
+  in->users.GoBackTo(moment.files, /*keeps_synced=*/true);
+  in->users.CloseAll();
+}
+
 void LookBack(Installation* in) {
   const WayBack moment = in->ChooseWayBack(/*backup=*/false);
   in->LoseMasters();
