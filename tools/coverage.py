@@ -39,7 +39,7 @@ TIERS = {
     "directory": (["--tier", "directory"], 5_000),
     "migration": (["--tier", "migration"], 500),
     "slots": (["--tier", "slots"], 1_500),
-    "operator": (["--tier", "operator"], 200),
+    "operator": (["--tier", "operator"], 500),
 }
 # Fuzz targets cover these: functions with such a name, and files that only decode.
 DECODER = re.compile(r"Decode|Parse|FromWire|Unpack|IsKnownCode|mirror::RowReader::|ots::.*(Take\w+\(|Reader::)|codec(_\w+)?\.(cc|h)$")

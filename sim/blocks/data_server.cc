@@ -498,6 +498,12 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
   JFS_ASSIGN_OR_RETURN(blocks::MasterResponse response,
                        client_ != nullptr ? client_->Call(request) : ask_leader());
   if (std::holds_alternative<ns::EndBlockRecovery>(request.call)) ++recoveries_ended_;
+  std::visit(
+      [this](const auto& call) {
+        if constexpr (requires { blocks::ObjectId{call.block, call.object.stamp}; })
+          site_->handed_over.push_back({call.block, call.object.stamp});
+      },
+      request.call);
   const bool fenced = response.cluster_mode.kind == ns::ClusterMode::Kind::kSuperseded;
   fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
   return response;

@@ -52,6 +52,8 @@ struct Site {
   BlockStore* second_store = nullptr;
   // Hears of each replica whose data a server has just removed, with that file's bytes.
   std::function<void(const DataServer&, ns::BlockId, const std::string&)> on_removal = nullptr;
+  // The objects that a server has told masters about, and that are now theirs to delete.
+  std::vector<blocks::ObjectId> handed_over = {};
 };
 
 // The machine of a data server. Its process is the blocks::DataNode of `nameraft-data`, on

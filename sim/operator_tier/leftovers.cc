@@ -45,6 +45,21 @@ std::string FindLeftoverObject(const Deployment& masters, const BlockStore& stor
   return "";
 }
 
+// A cluster must delete its own objects without the orphan search, once it has heard of them.
+std::string FindForgottenObject(const Deployment& masters, const Site& site) {
+  const uint64_t last_stamp = masters.state().cluster_mode().last_stamp;
+  for (const ns::VolumeInfo& volume : masters.state().volumes()) {
+    const BlockStore& store = volume.uri == site.store->uri() ? *site.store : *site.second_store;
+    for (const blocks::ObjectId& id : site.handed_over) {
+      const std::string name = blocks::ObjectName(volume.id, id);
+      const bool own = id.stamp <= last_stamp && last_stamp - id.stamp < UINT32_MAX;
+      if (own && store.objects().contains(name) && !store.WasDeleted(name))
+        return "the reported object " + name;
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 void DeleteEverything(const Production& cluster) {
@@ -64,6 +79,7 @@ std::string FindLeftover(const Deployment& masters, const Rack& rack) {
     if (self.has_value() && self->open_blocks > self->written_blocks)
       return Concat("a replica on ", self->id);
   }
+  if (std::string own = FindForgottenObject(masters, rack.site()); !own.empty()) return own;
   // Only the orphan search finds what crashes and ways back have left.
   if (rack.site().options.orphan_interval == 0) return "";
   return FindLeftoverObject(masters, *rack.site().store);

@@ -305,6 +305,9 @@ Deployment* Runbook::Restore(const Backup& backup, Mirror* mirror) {
   if (masters->history() != nullptr) masters->history()->AdoptRows(state.contents());
   masters->Rescue(masters->masters().front().get());
   Restart(masters, mirror);
+  // A backup keeps the safe mode in which it was taken.
+  if (masters->state().safe_mode())
+    RunCommand(masters, ns::SetSafeMode{.on = false}, "-safemode leave");
   if (masters->state().cluster_version() != ns::kNewestVersion)
     Violate("upgrade", "a restored cluster keeps the version of its backup");
   const std::vector<std::string> findings = ns::Fsck(kv::MemoryStore(masters->rows())).value();

@@ -226,11 +226,11 @@ void StartCopiedDisks(Installation* in) {
 // Masters that have lost their disks start as a new cluster, beside production or in its place.
 void StartEmptyMasters(Installation* in) {
   in->OpenLog(in->dice.Percent(50));
-  in->users.ConnectTo(in->rack->site());
   // A server that has lost its disk would rightly join them.
   in->faults.AwaitCalm();
   Deployment* const empty = in->book.Install(in->book.AddMirror());
   in->WorkBeside(empty);
+  in->users.ConnectTo(in->rack->site());
   in->rack->ConnectTo(empty);
   if (in->dice.Percent(30)) in->rack->CutPower(kSecond);
   Sleep(2 * kCleanupTime);
