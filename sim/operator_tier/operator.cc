@@ -140,10 +140,17 @@ uint64_t NumberOf(void (*perform)(Installation*)) {
   return std::ranges::find(all, perform, &Procedure::perform) - all.begin() + 1;
 }
 
-Setup::Odds OddsFor(const std::optional<Aim>& aim) {
+Setup::Odds OddsFor(const std::optional<Aim>& aim, FaultSet enabled) {
   Setup::Odds odds;
   if (!aim.has_value()) return odds;
-  odds.dense_faults = 25;
+  using enum FaultKind;
+  // These strike only while two other masters can carry on.
+  constexpr FaultKind kNeedSpareMaster[] = {kInstallCrash, kStagedCorrupt, kStateRot,  kRot,
+                                            kLyingSync,    kLostRename,    kMisdirect, kDiskLost,
+                                            kOldCopy,      kMasterAbsent};
+  const bool needs_three =
+      enabled.Has(aim->fault) && std::ranges::count(kNeedSpareMaster, aim->fault) > 0;
+  odds.dense_faults = needs_three ? 100 : 20;
   odds.migration = aim->activity == kMigration ? 100 : 0;
   odds.unfinalized = aim->procedure == NumberOf(&Finalize) ? 100 : 0;
   if (aim->procedure == NumberOf(&LoseSecondStore) ||
@@ -158,7 +165,7 @@ class Operator {
   Operator(World* world, Probes* probes, const RunConfig& config)
       : world_(world),
         aim_(FindAim(config.options.seed)),
-        in_(world, probes, Setup::Choose(world, config, OddsFor(aim_))) {}
+        in_(world, probes, Setup::Choose(world, config, OddsFor(aim_, world->faults()))) {}
 
   void Run();
   const std::string& history() const { return in_.history; }
