@@ -9,7 +9,7 @@
 namespace jfs::sim {
 namespace {
 
-std::string DescribeRequest(const mirror::ObjectRequest& request) {
+std::string SummarizeRequest(const mirror::ObjectRequest& request) {
   constexpr const char* kVerbs[] = {"create", "read", "list", "delete"};
   return Concat(kVerbs[static_cast<int>(request.kind)], " ",
                 request.names.empty() ? request.name : request.names.front());
@@ -40,7 +40,7 @@ void RetryOracle::AfterStep(Micros now, std::span<const mirror::CallEnded> ended
   for (const mirror::Call& call : calls) {
     const auto* const request = std::get_if<mirror::ObjectRequest>(&call.request);
     if (request == nullptr) continue;
-    const auto failed = failed_.find(in_flight_[call.token] = DescribeRequest(*request));
+    const auto failed = failed_.find(in_flight_[call.token] = SummarizeRequest(*request));
     if (failed != failed_.end() && now < failed->second + least_pause_)
       Violate("cost", Concat("no backoff follows the failure to ", failed->first));
   }
