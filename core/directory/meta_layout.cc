@@ -141,8 +141,14 @@ absl::Status MetaLayout::CheckIdentity(NodeId node) {
   return Replace(kIdentityFile, EncodeIdentity(node));
 }
 
-absl::Status MetaLayout::Take(NodeId node, Use use) {
+// An earlier process may have died before it synced its last change, on which this one will build.
+absl::Status MetaLayout::Lock() {
   JFS_RETURN_IF_ERROR(files_->Lock());
+  return files_->SyncFolder("");
+}
+
+absl::Status MetaLayout::Take(NodeId node, Use use) {
+  JFS_RETURN_IF_ERROR(Lock());
   JFS_RETURN_IF_ERROR(CheckIdentity(node));
   if (use == Use::kRun && files_->Exists(kRestoringFile)) {
     return absl::FailedPreconditionError(
@@ -227,7 +233,7 @@ absl::StatusOr<std::string> MetaLayout::SetAside(const std::string& suffix) {
   const bool has_identity = files_->Exists(kIdentityFile);
   if (!has_identity && !files_->Exists(kUnfinishedAside))
     return absl::FailedPreconditionError(absl::StrCat(path(), " is not a meta directory"));
-  JFS_RETURN_IF_ERROR(files_->Lock());
+  JFS_RETURN_IF_ERROR(Lock());
   JFS_RETURN_IF_ERROR(files_->MakeFolder(kUnfinishedAside));
   const std::string unfinished = absl::StrCat(kUnfinishedAside, "/");
   const auto move = [&](const std::string& from, const std::string& to) {

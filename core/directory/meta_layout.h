@@ -66,6 +66,7 @@ class MetaLayout {
 
  private:
   absl::StatusOr<NodeId> ReadIdentity(const char* name) const;
+  absl::Status Lock();
   absl::Status CheckIdentity(NodeId node);
   absl::StatusOr<std::string> FindForeign(std::string_view except = {}) const;
   absl::StatusOr<bool> IsUsed() const;
