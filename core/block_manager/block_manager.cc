@@ -389,17 +389,16 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
   return found;
 }
 
-BlockManager::Replacement BlockManager::ChooseReplacement(const std::set<std::string>& pipeline,
-                                                          const std::set<std::string>& failed,
-                                                          uint64_t sequence, Micros asked,
-                                                          Micros now) const {
+BlockManager::Replacement BlockManager::ChooseReplacement(
+    const std::vector<DataServerInfo>& pipeline, const std::set<std::string>& failed,
+    uint64_t sequence, Micros asked, Micros now) const {
   // The writer may not know yet that a server has been replaced at its address.
-  std::set<std::string> taken = pipeline;
-  for (const std::string& id : pipeline) {
-    const DataServerInfo* const old = servers_.IsReplaced(id) ? servers_.Find(id) : nullptr;
-    if (old == nullptr) continue;
+  // With a replica, its successor would take the writes for it, and no recovery would ask for them.
+  std::set<std::string> taken;
+  for (const DataServerInfo& member : pipeline) {
+    taken.insert(member.id);
     for (const DataServerInfo& one : servers_.live()) {
-      if (one.HasAddressOf(*old)) taken.insert(one.id);
+      if (one.HasAddressOf(member)) taken.insert(one.id);
     }
   }
   std::set<std::string> excluded = failed;

@@ -101,12 +101,13 @@ class BlockManager {
   void NoteFavored(ns::BlockId block, const std::string& pipeline);
   // Chooses a server that joins a `pipeline`. `failed` are those that the writer has dropped, for
   // whatever reason. If there is no other, it gets one of them that has come back into service, and
-  // has sent a heartbeat since the writer has `asked`.
+  // has sent a heartbeat since the writer has `asked`. `pipeline` has the ids, addresses and data
+  // ports that the writer knows, because this master may never have heard of those servers.
   struct Replacement {
     const DataServerInfo* server = nullptr;
     bool expected = false;  // there is none, but the writer should wait
   };
-  Replacement ChooseReplacement(const std::set<std::string>& pipeline,
+  Replacement ChooseReplacement(const std::vector<DataServerInfo>& pipeline,
                                 const std::set<std::string>& failed, uint64_t sequence,
                                 Micros asked, Micros now) const;
   // Returns the replication that a writer is told. Java clients replace failed servers from 3 on,

@@ -235,14 +235,21 @@ TEST_F(BlockManagerTest, PipelinesAndReplacements) {
   Heartbeat("b");
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b");
   EXPECT_EQ(manager_.ChoosePipeline({"a", "b"}, 0, {}), "a");
-  EXPECT_EQ(manager_.ChooseReplacement({"a"}, {"b"}, 0, now_, now_).server, nullptr);
+  EXPECT_EQ(manager_.ChooseReplacement({{.id = "a"}}, {"b"}, 0, now_, now_).server, nullptr);
   EXPECT_EQ(manager_.WritersReplication(3), 1u);
   Heartbeat("c");
   Heartbeat("d");
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b,c");
   EXPECT_EQ(manager_.ChoosePipeline({"b"}, 0, {}), "a,c,d");
-  EXPECT_EQ(manager_.ChooseReplacement({"a", "b"}, {"c"}, 0, now_, now_).server->id, "d");
+  EXPECT_EQ(manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, 0, now_, now_).server->id,
+            "d");
   EXPECT_EQ(manager_.WritersReplication(10), 3u);
+  DataServerInfo predecessor = *manager_.servers().Find("d");
+  predecessor.id = "never heard of";
+  EXPECT_EQ(
+      manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}, predecessor}, {"c"}, 0, now_, now_)
+          .server,
+      nullptr);
 }
 
 TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
@@ -254,7 +261,7 @@ TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
   };
   Micros asked;
   const auto replace = [&] {
-    return manager_.ChooseReplacement({"a", "b"}, {"c"}, 0, asked, now_);
+    return manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, 0, asked, now_);
   };
   pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c"});
   asked = now_;

@@ -151,12 +151,14 @@ absl::StatusOr<std::string> BlockStreamer::AskForReplacement(const std::set<std:
   JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, site_->masters->Ask([&](auto&) {
     return MasterGroup::Plan(ns::UpdateBlockForPipeline{job_.block, job_.holder});
   }));
+  std::vector<blocks::DataServerInfo> pipeline;
+  for (const std::string& id : job_.servers)
+    site_->servers.at(id)->FillAddress(&pipeline.emplace_back(blocks::DataServerInfo{.id = id}));
   const Micros asked = site_->world->now();
   const Micros end = asked + (job_.keeps_open ? 100 : dice_->Between(0, 4)) * kSecond;
   for (; answer.reply.code == ns::Code::kOk && site_->world->now() <= end; Sleep(kSecond)) {
-    const auto [server, expected] =
-        answer.manager->ChooseReplacement({job_.servers.begin(), job_.servers.end()}, failed,
-                                          dice_->Between(0, 999), asked, site_->world->now());
+    const auto [server, expected] = answer.manager->ChooseReplacement(
+        pipeline, failed, dice_->Between(0, 999), asked, site_->world->now());
     if (server != nullptr) return server->id;
     if (!expected) break;
   }

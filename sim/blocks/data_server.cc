@@ -8,6 +8,7 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/ownership.h"
 #include "core/data_node/pipeline/block_reader.h"
 #include "core/data_node/write_setup.h"
 #include "core/ns/api/cluster_version.h"
@@ -222,10 +223,8 @@ void DataServer::Main() {
   }
   for (int beats = 0; true;) {
     blocks::DataServerInfo self = node_->Describe();
-    self.address = "10.0.0.1";
-    self.host_name = "data";
+    FillAddress(&self);
     self.feature_level = ns::kNewestVersion;
-    self.data_port = self.ipc_port = self.http_port = static_cast<uint16_t>(number_);
     if (!leaving_) SendHeartbeat(self);
     // Short runs would be over before the masters know that the server is ready.
     Sleep(!self.ready && ++beats < 5 ? kHeartbeatEvery / 20 : kHeartbeatEvery);
@@ -276,6 +275,12 @@ std::optional<blocks::DataServerInfo> DataServer::DescribeIfCalm() {
 }
 
 // ---- Calls ----
+
+void DataServer::FillAddress(blocks::DataServerInfo* info) const {
+  info->address = "10.0.0.1";
+  info->host_name = "data";
+  info->data_port = info->ipc_port = info->http_port = static_cast<uint16_t>(number_);
+}
 
 std::unique_ptr<Pipe> DataServer::Connect(blocks::WriteOperation operation,
                                           std::vector<std::string> targets, bool transfer,
@@ -389,13 +394,16 @@ void DataServer::Stop(Duration down, bool replace) {
 
 bool DataServer::Drain(bool drains, Duration timeout) {
   Trace(drains ? "is drained" : "is put into service");
-  drained_ = drained_ || drains;
+  if (drains) drained_until_ = kNever;
   const auto wanted = drains ? blocks::AdminState::kDrained : blocks::AdminState::kInService;
   for (const Micros end = Now() + timeout; Now() < end; Sleep(kSecond)) {
     const auto answer = AskOnce(*site_, client_.get(), ns::GetSafeMode{});
     if (!answer.ok()) continue;
     const auto server = answer->manager->Drain(id_, drains, Now());
-    if (server.ok() && (*server)->admin_state == wanted) return true;
+    if (!server.ok() || (*server)->admin_state != wanted) continue;
+    // A heartbeat may still bring the earlier order.
+    if (!drains) drained_until_ = std::min(drained_until_, Now() + 2 * kHeartbeatEvery);
+    return true;
   }
   return false;
 }
@@ -499,9 +507,12 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
                        client_ != nullptr ? client_->Call(request) : ask_leader());
   if (std::holds_alternative<ns::EndBlockRecovery>(request.call)) ++recoveries_ended_;
   std::visit(
-      [this](const auto& call) {
-        if constexpr (requires { blocks::ObjectId{call.block, call.object.stamp}; })
+      [&](const auto& call) {
+        if constexpr (requires { blocks::ObjectId{call.block, call.object.stamp}; }) {
+          // A drill ignores the objects of production.
+          if (blocks::LineageOf(call.object.stamp) != response.position.lineage()) return;
           site_->handed_over.push_back({call.block, call.object.stamp});
+        }
       },
       request.call);
   const bool fenced = response.cluster_mode.kind == ns::ClusterMode::Kind::kSuperseded;

@@ -71,6 +71,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   // ---- Calls of clients and other servers ----
 
+  // Sets the address and the ports, which stay when the machine is replaced.
+  void FillAddress(blocks::DataServerInfo* info) const;
   // Begins a write, or with `transfer` a transfer. `targets` are ids. `from` is null for a client.
   std::unique_ptr<Pipe> Connect(blocks::WriteOperation operation, std::vector<std::string> targets,
                                 bool transfer, Duration timeout, DataServer* from);
@@ -121,7 +123,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   bool RunsSince(Micros time) const { return node_ != nullptr && !leaving_ && started_ <= time; }
   // Returns whether anything may have told it to leave its pipelines since then.
   bool MayLeaveSince(Micros time) const {
-    return drained_ || TroubledSince(time) || !RunsSince(time);
+    return drained_until_ >= time || TroubledSince(time) || !RunsSince(time);
   }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
   bool FencedSince(Micros time) const { return fenced_until_ >= time; }
@@ -164,7 +166,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::deque<StagingDisk> disks_;
   StagingDisk cache_disk_;
   std::string id_;
-  bool halted_ = false, leaving_ = false, lost_power_ = false, drained_ = false;
+  bool halted_ = false, leaving_ = false, lost_power_ = false;
+  Micros drained_until_;
   uint64_t recoveries_ended_ = 0, recoveries_counted_ = 0;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
   Micros cut_off_until_;

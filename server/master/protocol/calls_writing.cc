@@ -358,12 +358,16 @@ void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestPr
 // whether the client needs one that is expected soon.
 bool AddPipeline(const ServiceFacts& facts, Micros asked,
                  const GetAdditionalDatanodeRequestProto& in, LocatedBlockProto* out) {
-  std::set<std::string> pipeline, failed;
+  std::vector<blocks::DataServerInfo> pipeline;
+  std::set<std::string> failed;
   for (const DatanodeInfoProto& node : in.excludes()) failed.insert(node.id().datanodeuuid());
   // The client looks for them in the answer, although this master may not have heard of them.
   for (int i = 0; i < in.existings_size(); ++i) {
-    const std::string& id = in.existings(i).id().datanodeuuid();
-    pipeline.insert(id);
+    const DatanodeIDProto& known = in.existings(i).id();
+    const std::string& id = known.datanodeuuid();
+    pipeline.push_back({.id = id,
+                        .address = known.ipaddr(),
+                        .data_port = static_cast<uint16_t>(known.xferport())});
     *out->add_locs() = in.existings(i);
     out->add_storagetypes(DISK);
     out->add_storageids(i < in.existingstorageuuids_size() ? in.existingstorageuuids(i)
@@ -374,7 +378,7 @@ bool AddPipeline(const ServiceFacts& facts, Micros asked,
         facts.block_manager.ChooseReplacement(pipeline, failed, facts.rotation, asked, facts.now);
     const uint32_t enough = facts.options.clients_min_replication;
     if (server == nullptr) return expected && i == 0 && (enough == 0 || pipeline.size() < enough);
-    pipeline.insert(server->id);
+    pipeline.push_back(*server);
     AddLocation(*server, out);
   }
   return false;
