@@ -131,7 +131,7 @@ class UnattendedCampaign {
       const std::optional<Aim> aim = FindAim(run.seed);
       if (aim.has_value() &&
           unmet.contains({std::string(aim->activity), std::string(FaultName(aim->fault))}) &&
-          DrawConfig(run).faults.Has(aim->fault))
+          CanStrike(*aim, DrawConfig(run)))
         seeds.push_back(run.seed);
     }
     return seeds;

@@ -34,9 +34,20 @@ FaultPeriods::FaultPeriods(World* world, Probes* probes, const char* mirror) : w
   world->WatchFaults([this, probes, mirror](FaultKind kind) {
     if (!PeriodicFaults().Has(kind)) return;
     struck_.Add(kind);
+    if (kind == provoked_) EndProvocation();
     Excuse(kind);
     probes->HitOverlap({procedure_, std::string(FaultName(kind)), mirror});
   });
+}
+
+void FaultPeriods::Provoke(FaultKind kind) {
+  provoked_ = kind;
+  world_->Amplify(kind, 1000);
+}
+
+bool FaultPeriods::EndProvocation() {
+  if (provoked_.has_value()) world_->Amplify(*provoked_, 12);
+  return !std::exchange(provoked_, std::nullopt).has_value();
 }
 
 void FaultPeriods::Excuse(FaultKind kind) {

@@ -1,6 +1,7 @@
 #ifndef SIM_OPERATOR_TIER_FAULT_PERIODS_H_
 #define SIM_OPERATOR_TIER_FAULT_PERIODS_H_
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -33,6 +34,10 @@ class FaultPeriods {
   bool active() const { return active_; }
   // Faults are counted for this procedure from now on.
   void SetProcedure(std::string name) { procedure_ = std::move(name); }
+  // Makes a kind of fault as likely as it can be, until it strikes.
+  void Provoke(FaultKind kind);
+  // Makes it merely frequent again, and returns whether it has struck since Provoke.
+  bool EndProvocation();
 
   // A procedure causes this fault by itself.
   void Excuse(FaultKind kind);
@@ -58,6 +63,7 @@ class FaultPeriods {
   bool active_ = false;
   Micros period_ends_, excused_until_;
   FaultSet struck_;
+  std::optional<FaultKind> provoked_;
   std::string procedure_;
 };
 

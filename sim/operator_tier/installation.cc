@@ -11,8 +11,10 @@ namespace {
 
 constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore", "backend ots"};
 
-MirrorKind DrawKind(World* world, Dice* dice) {
-  if (dice->Percent(60)) return MirrorKind::kBucket;
+MirrorKind DrawKind(World* world, const Setup& setup, Dice* dice) {
+  if (setup.journal) return MirrorKind::kJournal;
+  if (setup.tablestore) return MirrorKind::kTablestore;
+  if (setup.bucket || dice->Percent(60)) return MirrorKind::kBucket;
   if (!dice->Percent(70)) return MirrorKind::kNone;
   return Dice(world, DecisionKey::Of(6007)).Percent(30) ? MirrorKind::kJournal
                                                         : MirrorKind::kTablestore;
@@ -25,7 +27,7 @@ Installation::Installation(World* run, Probes* counts, const Setup& chosen)
       probes(counts),
       dice(world, DecisionKey::Of(6000)),
       slips(world, DecisionKey::Of(6001)),
-      kind(DrawKind(world, &dice)),
+      kind(DrawKind(world, chosen, &dice)),
       setup(chosen),
       faults(world, probes, kKindNames[static_cast<size_t>(kind)]),
       book(world, probes, &faults, &dice, kind, setup),

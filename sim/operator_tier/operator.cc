@@ -24,6 +24,10 @@ namespace {
 constexpr uint64_t kMaxSteps = 100;
 // Its call begins a period of faults at once, so that they also meet what takes little time.
 constexpr uint64_t kFaultsCaller = 100;
+// Its call lets them strike now, and keeps a client busy beside the operator while they last.
+constexpr uint64_t kStrikeCaller = 102;
+// Its call schedules a period for later, which meets the end of a long procedure.
+constexpr uint64_t kLaterFaultsCaller = 103;
 
 constexpr char kMigration[] = "migrate";
 
@@ -140,6 +144,23 @@ uint64_t NumberOf(void (*perform)(Installation*)) {
   return std::ranges::find(all, perform, &Procedure::perform) - all.begin() + 1;
 }
 
+bool NeedsSnapshotTransfer(FaultKind fault) {
+  return fault == FaultKind::kInstallCrash || fault == FaultKind::kStagedCorrupt;
+}
+
+void ChooseMirror(const Aim& aim, Setup::Odds* odds) {
+  const auto works_with = [&](bool bucket, bool mirror) {
+    const Situation best{bucket, mirror, true, true, 3, true, bucket, mirror, true, true, true};
+    return aim.procedure == 0 || aim.procedure == NumberOf(&AddMasters) ||
+           ListProcedures(best)[aim.procedure - 1].possible;
+  };
+  const bool strikes_mirror = FaultName(aim.fault).starts_with("ots-");
+  if (aim.procedure == NumberOf(&LoseJournalReplicas)) odds->journal = 100;
+  if (works_with(false, false) && !strikes_mirror) return;
+  if (works_with(false, true)) odds->tablestore = strikes_mirror ? 70 : 30;
+  odds->bucket = 100;
+}
+
 Setup::Odds OddsFor(const std::optional<Aim>& aim, FaultSet enabled) {
   Setup::Odds odds;
   if (!aim.has_value()) return odds;
@@ -151,6 +172,7 @@ Setup::Odds OddsFor(const std::optional<Aim>& aim, FaultSet enabled) {
   const bool needs_three =
       enabled.Has(aim->fault) && std::ranges::count(kNeedSpareMaster, aim->fault) > 0;
   odds.dense_faults = needs_three ? 100 : 20;
+  ChooseMirror(*aim, &odds);
   odds.migration = aim->activity == kMigration ? 100 : 0;
   odds.unfinalized = aim->procedure == NumberOf(&Finalize) ? 100 : 0;
   if (aim->procedure == NumberOf(&LoseSecondStore) ||
@@ -184,6 +206,10 @@ class Operator {
   void RunActor(uint64_t feature, uint64_t number);
   void MayBeginFaults(uint64_t number, uint64_t percent);
   void BeginFaults(uint64_t number);
+  void ScheduleFaults(uint64_t number);
+  void Strike(uint64_t number);
+  void WorkOnTheSide();
+  void ProvokeSnapshotTransfer(uint64_t number);
   void MoveIn();
   void CheckSpaceReturns();
 
@@ -193,6 +219,7 @@ class Operator {
   std::optional<Migrator> migrator_;
   std::map<uint64_t, std::unique_ptr<Actor>> actors_;
   std::string last_procedure_;
+  Threads bystander_{world_};
 };
 
 void Operator::Run() {
@@ -214,6 +241,7 @@ void Operator::Run() {
     if (in_.dice.Percent(25)) Perform(NumberOf(&ReconfigureDataServers), 0);
     aim_.has_value() ? Pursue() : Wander();
   }
+  while (!bystander_.empty()) Sleep(kSecond);
   if (migrator_.has_value()) migrator_->Verify(in_.production());
   for (const auto& [feature, actor] : actors_) actor->Finish(in_.production());
   in_.users.CloseAll();
@@ -233,17 +261,56 @@ void Operator::Pursue() {
   const auto is_impossible = [this] {
     return aim_->procedure != 0 && !ListProcedures(SituationOf(in_))[aim_->procedure - 1].possible;
   };
-  for (uint64_t step = 1; step <= 2; ++step) {
+  // The oracles are stricter without faults, so the other half of the seeds does without.
+  const bool strikes = world_->faults().Has(aim_->fault);
+  bool met = !strikes || aim_->activity == kMigration || !CanStrike(*aim_, in_.setup.config);
+  for (uint64_t step = 1; step <= (met ? 2 : 4); ++step) {
     Work(step);
     for (const auto prerequisite : {&BackUp, &AddMasters, &RecoverInAHurry}) {
       if (is_impossible()) Perform(NumberOf(prerequisite), step);
     }
     if (is_impossible()) return;
-    // The oracles are stricter without faults, so the other half of the seeds does without.
     in_.faults.AwaitCalm();
-    if (world_->faults().Has(aim_->fault)) BeginFaults(step);
+    if (strikes && step > 2 && in_.dice.Percent(50)) {
+      ScheduleFaults(step);
+    } else if (strikes) {
+      BeginFaults(step);
+      if (NeedsSnapshotTransfer(aim_->fault)) ProvokeSnapshotTransfer(step);
+    }
+    if (strikes && !is_impossible()) {
+      in_.faults.Provoke(aim_->fault);
+      in_.faults.SetProcedure(std::string(aim_->activity));
+      Strike(step);
+    }
     if (aim_->procedure != 0) Perform(aim_->procedure, step);
     if (aim_->feature != 0) RunActor(aim_->feature, step);
+    met = in_.faults.EndProvocation() || met;
+  }
+}
+
+void Operator::ProvokeSnapshotTransfer(uint64_t number) {
+  in_.faults.Provoke(FaultKind::kDiskLost);
+  Strike(kMaxSteps + number);
+  const auto receives = [](const auto& master) { return master->state().stages_snapshot(); };
+  while (in_.faults.active() && std::ranges::none_of(in_.cluster->masters(), receives))
+    Sleep(kMillisecond);
+  in_.faults.EndProvocation();
+}
+
+void Operator::Strike(uint64_t number) {
+  world_->director().RecordCall(kStrikeCaller, number);
+  in_.book.Strike();
+  if (bystander_.empty()) bystander_.Spawn([this] { WorkOnTheSide(); });
+}
+
+// Many faults strike only when something is read from the store, or written to the log.
+void Operator::WorkOnTheSide() {
+  const std::string heirloom = in_.users.files().at(kHeirloom).synced;
+  for (uint64_t round = 1; in_.faults.active(); ++round, Sleep(kSecond / 5)) {
+    const Site& site = in_.rack->site();
+    if (FileClient(&site, "bystander").Read(kHeirloom).value_or(heirloom) != heirloom)
+      Violate("files", "a reader beside the operator gets wrong bytes");
+    (void)site.masters->Do(ns::SetTimes{kHeirloom, WallMillis(round)});
   }
 }
 
@@ -253,7 +320,9 @@ void Operator::MoveIn() {
   in_.faults.SetProcedure(kMigration);
   migrator_.emplace(Dice(world_, dice.Next()));
   for (uint64_t left = dice.Between(1, 3); left > 0; --left) {
-    if (dice.Percent(50)) in_.faults.BeginNow(Dice(world_, dice.Next()));
+    const bool aims = aim_.has_value() && aim_->activity == kMigration;
+    if (aims) in_.faults.Provoke(aim_->fault);
+    if (dice.Percent(aims ? 100 : 50)) in_.faults.BeginNow(Dice(world_, dice.Next()));
     const bool recovers =
         (in_.kind == MirrorKind::kBucket || in_.kind == MirrorKind::kTablestore) &&
         dice.Percent(40);
@@ -263,6 +332,7 @@ void Operator::MoveIn() {
     migrator_->Follow(in_.production());
     recovers ? Recover(&in_) : Restart(&in_);
   }
+  in_.faults.EndProvocation();
   migrator_->CutOver(in_.production());
   migrator_->Verify(in_.production());
   in_.faults.SetProcedure("work");
@@ -270,6 +340,8 @@ void Operator::MoveIn() {
 
 void Operator::Replay(const Incident& call) {
   if (call.who == kFaultsCaller) return BeginFaults(call.number);
+  if (call.who == kLaterFaultsCaller) return ScheduleFaults(call.number);
+  if (call.who == kStrikeCaller) return Strike(call.number);
   if (call.who != 0) return RunActor(call.who, call.number);
   if (call.number < kMaxSteps) return Work(call.number);
   Perform(call.number / kMaxSteps, call.number % kMaxSteps);
@@ -296,6 +368,11 @@ void Operator::MayBeginFaults(uint64_t number, uint64_t percent) {
 void Operator::BeginFaults(uint64_t number) {
   world_->director().RecordCall(kFaultsCaller, number);
   in_.faults.BeginNow(Dice(world_, DecisionKey::Of(6009, number)));
+}
+
+void Operator::ScheduleFaults(uint64_t number) {
+  world_->director().RecordCall(kLaterFaultsCaller, number);
+  in_.faults.Schedule(Dice(world_, DecisionKey::Of(6012, number)));
 }
 
 void Operator::Work(uint64_t step) {
@@ -390,6 +467,11 @@ std::optional<Aim> FindAim(uint64_t seed) {
   const uint64_t feature = place - procedures.size();
   if (feature < std::size(kFeatures)) return Aim{kFeatures[feature].name, fault, 0, feature + 1};
   return Aim{kMigration, fault};
+}
+
+bool CanStrike(const Aim& aim, const RunConfig& config) {
+  return config.faults.Has(aim.fault) &&
+         (!NeedsSnapshotTransfer(aim.fault) || config.faults.Has(FaultKind::kDiskLost));
 }
 
 void RunOperatorTier(World* world, Probes* probes, const RunConfig& config) {

@@ -21,6 +21,8 @@ struct Aim {
 
 // Odd seeds have an aim, and consecutive ones go through all activities.
 std::optional<Aim> FindAim(uint64_t seed);
+// Returns whether the run has what its fault needs to strike.
+bool CanStrike(const Aim& aim, const RunConfig& config);
 
 // The tier `operator` (docs/internals/simulator/operator-tier.md). An operator performs the
 // manual's procedures in random order, abandons some, and makes plausible mistakes, while users

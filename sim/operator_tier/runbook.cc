@@ -92,6 +92,10 @@ Runbook::Runbook(World* world, Probes* probes, const FaultPeriods* faults, Dice*
 void Runbook::InjectFaultsEverySecond() {
   world_->After(kSecond, [this] { InjectFaultsEverySecond(); });
   for (Deployment& masters : deployments_) masters.CheckRepaired();
+  Strike();
+}
+
+void Runbook::Strike() {
   if (!faults_->active()) return;
   for (Deployment& masters : deployments_) InjectFaults(world_, probes_, &masters);
   for (Rack& rack : racks_) InjectFaults(world_, &rack);
@@ -182,6 +186,8 @@ void Runbook::AwaitReady(Deployment* masters) const {
       (void)masters->Do(ns::MoveVolume{volume.number, store_.uri()});
   }
   Sleep(kSettlingTime);
+  // The data servers may have had to give up on it first.
+  if (std::ranges::any_of(masters->members(), &Process::paused)) Sleep(kSettlingTime);
 }
 
 Deployment* Runbook::AddMasters() {

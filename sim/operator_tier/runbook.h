@@ -35,6 +35,9 @@ class Runbook {
   BlockStore& store() { return store_; }
   const BlockStore& store() const { return store_; }
 
+  // Gives the faults of machines and networks a chance, as happens every second of a period.
+  void Strike();
+
   Mirror* AddMirror();
   // REQUIRES: it is in a bucket.
   Mirror* CopyMirror(Mirror* original);

@@ -33,6 +33,10 @@ Setup Setup::Choose(World* world, const RunConfig& config, const Odds& odds) {
   // A migration needs a cluster with one namespace.
   setup.second_volume = !setup.migration && choose(4, odds.second_volume, "a second volume");
   setup.unfinalized = choose(5, odds.unfinalized, "an unfinalized upgrade");
+  setup.journal = choose(6, odds.journal, "the backend ots");
+  setup.tablestore = !setup.journal && choose(7, odds.tablestore, "a mirror in Tablestore");
+  setup.bucket =
+      !setup.journal && !setup.tablestore && choose(8, odds.bucket, "a mirror in a bucket");
   return setup;
 }
 

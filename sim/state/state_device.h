@@ -77,6 +77,7 @@ class StateDevice {
 
   // Returns the oldest position that a crash now could leave.
   raft::EntryId DurablePosition() const { return durable_; }
+  bool stages_snapshot() const { return !staging_.files.empty(); }
   const RewindStore& store() const { return *store_; }
 
  private:
