@@ -77,13 +77,18 @@ void RollUnderWriter(Site* site, uint64_t number,
   expect(writer.AddBlock());
   // After an append, the replicas that move lack the beginning of the block.
   if (dice->Percent(50)) {
+    // An abandoned block may wait for the timeout of its connection.
+    const auto count_replicas = [&] {
+      uint64_t count = 0;
+      for (const auto& server : servers)
+        count += server->DescribeIfCalm().value_or(blocks::DataServerInfo()).open_blocks;
+      return count;
+    };
+    const uint64_t before = count_replicas();
     expect(writer.Fill(dice->Between(1, 5'000), /*ends=*/true, /*fan_out=*/false));
     expect(writer.Complete());
     Sleep(kSecond);
-    for (const auto& server : servers) {
-      if (server->DescribeIfCalm().value_or(blocks::DataServerInfo()).open_blocks > 0)
-        Violate("garbage", "a replica outlasts the end of its block");
-    }
+    if (count_replicas() > before) Violate("garbage", "a replica outlasts the end of its block");
     expect(writer.Append("/rolled", /*new_block=*/false));
   }
   const auto rolling = std::make_shared<bool>(true);

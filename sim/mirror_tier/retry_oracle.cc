@@ -2,20 +2,10 @@
 
 #include <variant>
 
-#include "core/base/concat.h"
 #include "core/mirror/bucket/layout.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
-namespace {
-
-std::string SummarizeRequest(const mirror::ObjectRequest& request) {
-  constexpr const char* kVerbs[] = {"create", "read", "list", "delete"};
-  return Concat(kVerbs[static_cast<int>(request.kind)], " ",
-                request.names.empty() ? request.name : request.names.front());
-}
-
-}  // namespace
 
 void RetryOracle::AfterStep(Micros now, std::span<const mirror::CallEnded> ended,
                             std::span<const mirror::Call> calls,
@@ -27,22 +17,24 @@ void RetryOracle::AfterStep(Micros now, std::span<const mirror::CallEnded> ended
     const auto request = in_flight_.extract(one.token);
     const auto* const outcome = std::get_if<mirror::ObjectOutcome>(&one.outcome);
     if (outcome == nullptr || outcome->kind != mirror::ObjectOutcome::Kind::kFailed) continue;
-    const std::string& text = request.mapped();
+    using enum mirror::ObjectRequest::Kind;
+    const auto& [kind, name] = request.mapped();
     // The probe repeats its requests on purpose, and reports when all have ended.
-    if (text.find(mirror::kProbeFolder) != std::string::npos) continue;
+    if (name.starts_with(mirror::kProbeFolder)) continue;
     // Other requests run in parallel, or several kinds of work send them.
-    if (text.starts_with(Concat("create ", mirror::kSlotFolder)) || text.starts_with("delete") ||
-        text.starts_with(Concat("list ", mirror::kCheckpointFolder)))
-      failed_[text] = now;
+    if ((kind == kCreate && name.starts_with(mirror::kSlotFolder)) || kind == kDelete ||
+        (kind == kList && name == mirror::kCheckpointFolder))
+      failed_[request.mapped()] = now;
     if (goes_on && status.failures == before_.failures)
-      Violate("progress", "no metric shows the failure to " + text);
+      Violate("progress", "no metric shows the failure of a request for " + name);
   }
   for (const mirror::Call& call : calls) {
     const auto* const request = std::get_if<mirror::ObjectRequest>(&call.request);
     if (request == nullptr) continue;
-    const auto failed = failed_.find(in_flight_[call.token] = SummarizeRequest(*request));
+    const std::string& name = request->names.empty() ? request->name : request->names.front();
+    const auto failed = failed_.find(in_flight_[call.token] = {request->kind, name});
     if (failed != failed_.end() && now < failed->second + least_pause_)
-      Violate("cost", Concat("no backoff follows the failure to ", failed->first));
+      Violate("cost", "no backoff follows the failure of a request for " + name);
   }
   before_ = status;
 }

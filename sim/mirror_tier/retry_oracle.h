@@ -5,6 +5,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "core/mirror/io.h"
 #include "core/mirror/uploader.h"
@@ -24,8 +25,9 @@ class RetryOracle {
  private:
   const Duration least_pause_;
   mirror::UploadStatus before_;
-  std::map<mirror::CallToken, std::string> in_flight_;  // with the text of each request
-  std::map<std::string, Micros> failed_;
+  using Key = std::pair<mirror::ObjectRequest::Kind, std::string>;  // with the first name
+  std::map<mirror::CallToken, Key> in_flight_;
+  std::map<Key, Micros> failed_;
 };
 
 }  // namespace jfs::sim

@@ -111,7 +111,7 @@ void DrillOrphanSearch(const Production& cluster, Rack* rack, Dice* dice,
   ExpectOrphanKept(cluster, " after one search", kSearchInterval / 2);
   ExpectKept(cluster, NameNonOrphans(cluster), ", which is no orphan", [&] {
     work();
-    cluster.faults.SleepUndisturbed(4 * kSearchInterval);
+    cluster.faults.SleepUndisturbed(5 * kSearchInterval);
   });
   const ns::MirrorRecord mirror = cluster.masters.state().mirror().record;
   if (mirror.state == ns::MirrorState::kOn && !mirror.whole) {

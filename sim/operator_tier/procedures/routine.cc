@@ -185,6 +185,12 @@ void ReleaseHolds(Installation* in) {
   const std::string bytes = BlockContent(0, path, 0, 100);
   cluster.Put(&writer, path, bytes);
   if (in->promises.CountStored(bytes) < bytes.size()) return;  // a fault has cut it short
+  // A crash can leave an orphan with the same bytes.
+  const ns::Block block =
+      std::get<ns::BlockLocations>(cluster.Require(ns::GetBlockLocations{path})).blocks.at(0);
+  const auto is_stored = [&] {
+    return in->book.store().FindObject({block.id, block.object.stamp}) != nullptr;
+  };
 
   const bool inherited = in->dice.Percent(40);
   const uint64_t id = inherited ? ns::kInheritedHold : 7;
@@ -194,12 +200,12 @@ void ReleaseHolds(Installation* in) {
   cluster.Require(ns::HoldObjects{ns::kAllHolds, 0, 1});
   if (inherited) cluster.Require(ns::HoldObjects{id, 0, 1});
   Sleep(2 * kCleanupTime + (in->kind == MirrorKind::kBucket ? Runbook::kRetention : 0));
-  if (in->promises.CountStored(bytes) < bytes.size()) Violate("promise", "a held file is deleted");
+  if (!is_stored()) Violate("promise", "a held file is deleted");
 
   const uint64_t how = in->dice.Between(0, inherited ? 1 : 2);
   cluster.Require(ns::HoldObjects{how == 0 ? ns::kAllHolds : id, 0, how == 2 ? 1u : 0u});
   const Micros end = in->world->now() + 2 * Runbook::kBackupHold;
-  for (; in->promises.CountStored(bytes) == bytes.size(); Sleep(kCleanupTime)) {
+  for (; is_stored(); Sleep(kCleanupTime)) {
     if (in->world->now() > end) Violate("garbage", "a file outlasts the release of its hold");
   }
 }
