@@ -69,23 +69,28 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     if (fence->term > writer_.term) io_->status().found_ahead = kMaxSequence;
     if (fence->last > io_->outbox_end().last) io_->status().found_ahead = fence->last;
   }
-  std::optional<uint64_t> own_chain;
+  OwnHistory own;
   if (fence.has_value() && !writer_.claim_only) {
     // A recovery continues the copy from before a backfill.
     const Fence read = StillClaims() ? ContinuedCopy(writer_, *fence) : *fence;
-    own_chain = OwnChain(read.last);
+    own = ReadOwnHistory(read.last);
   }
   if (!io_->state_ok()) return std::nullopt;
-  TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own_chain, StillClaims());
+  TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own.chain, StillClaims());
   if (take.kind == TakeOver::Kind::kRefused) {
-    if (fence.has_value()) {
-      const bool diverged =
-          own_chain.has_value() ? *own_chain != fence->chain : EndsWithinRow(*fence);
-      io_->status().rival_lineage = FindRivalLineage(writer_, *fence, diverged);
-    }
+    if (fence.has_value())
+      io_->status().rival_lineage = FindRivalLineage(writer_, *fence, own.DiffersFrom(*fence));
     return refuse(take.problem, Event::Severity::kError);
   }
   if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
+  if (fence.has_value() && WouldReplaceLostChanges(*fence, own)) {
+    io_->status().rival_lineage = fence->lineage;
+    return refuse(Concat("The backfill cannot begin: the mirror (", FormatFence(*fence),
+                         ") has mutations that this store lacks. Perhaps an old copy of the store "
+                         "was restored. ",
+                         WaysOut(terms_, /*still_claims=*/false)),
+                  Event::Severity::kError);
+  }
   if (take.kind == TakeOver::Kind::kClaimed) io_->ReportFence(*fence);
   if (take.kind == TakeOver::Kind::kClaimed || writer_.look_only) {
     io_->ReportAdmitted();
@@ -93,7 +98,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     return std::nullopt;
   }
   if (writer_.backfill.has_value() && take.begins_copy) {
-    const bool whole = OwnChain(writer_.backfill->begins - 1).has_value();
+    const bool whole = ReadOwnHistory(writer_.backfill->begins - 1).chain.has_value();
     if (!io_->state_ok()) return std::nullopt;
     if (!whole) {
       return refuse(Concat("The backfill that began at sequence ", writer_.backfill->begins,
@@ -122,28 +127,25 @@ bool FenceAcquirer::IsLeased(const std::optional<Fence>& fence) const {
   return fence->revision != writer_.lease->revision;
 }
 
-std::optional<uint64_t> FenceAcquirer::OwnChain(uint64_t sequence) {
+FenceAcquirer::OwnHistory FenceAcquirer::ReadOwnHistory(uint64_t sequence) {
   const OutboxEnd end = io_->outbox_end();
-  if (sequence == end.last) return end.chain;
-  const std::optional<RowStart> row = FindRowAfter(sequence);
-  if (!row.has_value() || row->first != sequence + 1) return std::nullopt;
-  return row->previous_chain;
-}
-
-bool FenceAcquirer::EndsWithinRow(const Fence& fence) {
-  const std::optional<RowStart> row = FindRowAfter(fence.last);
-  return row.has_value() && row->first <= fence.last;
-}
-
-std::optional<FenceAcquirer::RowStart> FenceAcquirer::FindRowAfter(uint64_t sequence) {
-  if (sequence >= io_->outbox_end().last) return std::nullopt;
+  if (sequence == end.last) return {.chain = end.chain};
   std::vector<std::string> rows;
   outbox::OutboxRow row;
-  if (!io_->CheckState(io_->state().ReadOutbox(sequence + 1, 1, &rows)) || rows.empty() ||
-      !outbox::DecodeOutboxRow(rows.front(), &row)) {
-    return std::nullopt;
+  if (sequence > end.last || !io_->CheckState(io_->state().ReadOutbox(sequence + 1, 1, &rows)) ||
+      rows.empty() || !outbox::DecodeOutboxRow(rows.front(), &row)) {
+    return {};
   }
-  return RowStart{row.first, row.previous_chain};
+  if (row.first == sequence + 1) return {.chain = row.previous_chain};
+  return {.within_row = row.first <= sequence};
+}
+
+bool FenceAcquirer::WouldReplaceLostChanges(const Fence& fence, const OwnHistory& own) const {
+  if (!writer_.look_only || fence.cluster != writer_.cluster || fence.lineage != writer_.lineage)
+    return false;
+  // The outbox has overflowed before its backfill had reached the store.
+  if (fence.begins != writer_.outbox_begins && fence.last < writer_.outbox_begins) return false;
+  return fence.last > io_->outbox_end().last || own.DiffersFrom(fence);
 }
 
 std::optional<AcquiredFence> FenceAcquirer::OnWritten(const Ledger::Result& result,

@@ -64,6 +64,8 @@ UploadOutput Uploader::Impl::Step(Micros now, WallMillis wall, OutboxEnd end, St
 UploadStatus Uploader::Impl::status() const {
   UploadStatus status = io_.status();
   if (io_.stopped()) return status;
+  if (status.corrupt_since.has_value() && status.problem.empty())
+    status.problem = "the mirror has lost an object, and a new checkpoint is repairing it";
   if (!status.unfit.empty()) status.problem = status.unfit;
   status.phase = journal_.holds_fence() ? UploadPhase::kRunning : acquirer_.phase();
   if (journal_.holds_fence()) status.renewed_at = journal_.renewed_at();

@@ -36,7 +36,8 @@ struct BucketLimits {
   Duration probe_interval = 3600 * kSecond;
   // A writer that has had no success for so long verifies that its slot is the newest.
   Duration list_after = 60 * kSecond;
-  bool shares_clock = false;  // the store may have no clock but the leader's
+  Duration check_interval = 30 * kSecond;  // of the check that the new slots are still there
+  bool shares_clock = false;               // the store may have no clock but the leader's
 };
 
 struct UploadLimits {
@@ -120,6 +121,8 @@ struct Writer {
   std::optional<BackfillPlan> backfill;
   // Only find out whether a backfill could begin now, and then stop. Nothing is written.
   bool look_only = false;
+  // With `look_only`: BackfillPlan::begins of the copy for which the outbox was kept, or 0.
+  uint64_t outbox_begins = 0;
   // Set: the journal is the log of the cluster. Such a writer takes the fence at most once.
   std::optional<LeaseBid> lease;
   bool secured = false;  // see SlotInfo
@@ -175,6 +178,9 @@ struct UploadStatus {
   // Of a mirror in a bucket.
   std::optional<Retained> retained;
   uint64_t checkpoints = 0;
+  // Set: the mirror has lost an object, which was noticed when it ended at this sequence. It cannot
+  // be recovered until a new checkpoint is complete.
+  std::optional<uint64_t> corrupt_since;
   std::string unfit;  // why the store has failed its last probe; nothing is written meanwhile
 };
 

@@ -141,6 +141,12 @@ struct MirrorAnswered {
   mirror::StoreOutcome outcome;
 };
 
+// The driver has tried to open the directory of the mirror. It tries until it succeeds.
+struct MirrorIdentified {
+  absl::Status status;
+  std::string instance, site;  // if it is OK: see MirrorConfig
+};
+
 // The state store has failed in the background, although no call has failed yet. DataLoss: what it
 // had stored is corrupt.
 struct StoreFailed {
@@ -184,7 +190,7 @@ using Input =
     std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases, StateFlushed,
                  CheckpointTaken, CheckpointRead, StagingPrepared, StagedWritten, StagedInstalled,
                  StoreFailed, MirrorAnswered, DiskSpace, Drain, TransferLeadership, PositionSeen,
-                 CancelCommands, ChangeMasters, LimitsReloaded, raft::PeerGone>;
+                 CancelCommands, ChangeMasters, LimitsReloaded, raft::PeerGone, MirrorIdentified>;
 
 // ---- Outputs ----
 

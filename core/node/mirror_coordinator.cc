@@ -158,6 +158,20 @@ void MirrorCoordinator::OnSetting(NodeId from, const MirrorSetting& setting, Mic
   if (agreement_.has_value()) agreement_->Hear(from, setting, now);
 }
 
+void MirrorCoordinator::OnIdentified(const absl::Status& status) {
+  destination_ = config_.setting().destination;
+  place_ = config_.place();
+  unidentified_ =
+      status.ok() ? "" : Concat("cannot open namespace.mirror.uri: ", MessageOf(status));
+}
+
+// The fencing token names the place of the mirror, so it would be wrong for good.
+bool MirrorCoordinator::CheckIdentified(Output* out) {
+  if (!config_.bucket || !config_.instance.empty()) return true;
+  SetProblem(unidentified_, out);
+  return false;
+}
+
 void MirrorCoordinator::OnAnswer(MirrorAnswered answer, Micros now) {
   if (const auto* const object = std::get_if<mirror::ObjectOutcome>(&answer.outcome)) {
     if (answer.token == reserve_call_) return reserve_.OnResponse(now, *object);
@@ -247,6 +261,7 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* call
         out);
     return true;
   }
+  if (!CheckIdentified(out)) return true;
   const bool stale = record.state == ns::MirrorState::kStale;
   const UploadTask task{.look_only = stale, .begins = record.begins};
   if (uploader_ != nullptr && task != task_) EndUpload();
@@ -274,12 +289,14 @@ absl::Status MirrorCoordinator::KeepMirror(const Context& context, mirror::Write
 }
 
 // The outbox went over its limit while the store was away, and is no longer kept. As soon as
-// the store answers, a backfill can begin.
+// the store answers, a backfill can begin, unless the mirror has changes that this cluster lacks.
 absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Writer writer,
                                               Calls* calls, Output* out) {
   writer.backfill = mirror::BackfillPlan{context.state->position().sequence() + 1, {}};
   writer.look_only = true;
-  JFS_RETURN_IF_ERROR(Upload(context, writer, {}, calls, out));
+  const ns::MirrorRecord& record = context.state->mirror().record;
+  writer.outbox_begins = record.begins;
+  JFS_RETURN_IF_ERROR(Upload(context, writer, {record.last, record.chain}, calls, out));
   if (!admitted_) return absl::OkStatus();
   const Micros due =
       backfill_proposed_ == Micros() ? context.now : backfill_proposed_ + kBackfillPause;
@@ -308,13 +325,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
     if (MayPropose(context.now)) calls->AddInternal(ns::SetMirror{.on = false});
     return false;
   }
-  if (config_.bucket && config_.instance.empty()) {
-    SetProblem(
-        "the directory of namespace.mirror.uri could not be used when this master started; "
-        "its log says why. Create or mount the directory, and restart the master",
-        out);
-    return false;
-  }
+  if (!CheckIdentified(out)) return false;
   if (!fresh && recovery.source.slot.empty() == config_.bucket) {
     SetProblem(config_.bucket
                    ? "this cluster recovers from Tablestore: remove namespace.mirror.uri until it "
@@ -668,7 +679,9 @@ uint64_t MirrorCoordinator::recoverable(const ns::Namespace& state) const {
       break;
   }
   const bool uploads = uploader_ != nullptr && !task_.look_only;
-  return uploads ? std::max(record.mirrored, uploader_->status().mirrored) : record.mirrored;
+  if (!uploads) return record.mirrored;
+  const mirror::UploadStatus status = uploader_->status();
+  return status.corrupt_since.value_or(std::max(record.mirrored, status.mirrored));
 }
 
 std::optional<mirror::UploadStatus> MirrorCoordinator::upload() const {
@@ -700,6 +713,7 @@ MirrorStatus MirrorCoordinator::status(const ns::Namespace& state) const {
     status.upload = uploader_->status();
     status.synced = status.outbox.record.state == ns::MirrorState::kOn &&
                     status.upload->phase == mirror::UploadPhase::kRunning &&
+                    !status.upload->corrupt_since.has_value() &&
                     status.upload->mirrored >= state.position().sequence();
   }
   if (loader_ != nullptr && status.recovery.state != ns::RecoveryState::kFinished)

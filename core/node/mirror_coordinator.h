@@ -37,7 +37,8 @@ struct MirrorConfig {
   // With `recovery`, the mirror is claimed as soon as it is loaded.
   std::optional<mirror::LeaseBid> lease;
   // For the agreement of all masters and for messages; who is called is the driver's business.
-  // Of a directory, `instance` is the id that it has inside, or empty if that could not be read.
+  // Of a directory, `instance` is the id that it has inside, and is empty until
+  // MirrorIdentified. Until then, nothing is read from the mirror or written to it.
   std::string instance, endpoint;
   // With them, it tells the mirror from its copies: the endpoint of a bucket, or an inode number.
   std::string site;
@@ -91,6 +92,8 @@ class MirrorCoordinator {
 
   // A master says how it is configured.
   void OnSetting(NodeId from, const MirrorSetting& setting, Micros now);
+  // Call it after `instance` and `site` of the configuration have been set, or have not been found.
+  void OnIdentified(const absl::Status& status);
   void OnAnswer(MirrorAnswered answer, Micros now);
   // See mirror::Uploader::GiveUp.
   void GiveUp();
@@ -132,6 +135,8 @@ class MirrorCoordinator {
 
   void BeginTerm(const Context& context);
   void EndUpload();
+  // Returns false, and reports why, as long as it is unknown which directory has the mirror.
+  bool CheckIdentified(Output* out);
   static bool MayReport(const ns::Namespace& state, uint64_t mirrored);
   bool MayClaim() const;
   // True at most once a second: the same proposal is not made again while it is under way.
@@ -157,8 +162,9 @@ class MirrorCoordinator {
   void SetProblem(std::string problem, Output* out);
 
   const MirrorConfig& config_;
-  const uint64_t destination_;  // see MirrorSetting
-  const uint64_t place_;
+  uint64_t destination_;  // see MirrorSetting
+  uint64_t place_;
+  std::string unidentified_;  // the last error of MirrorIdentified
   const NodeId self_;
   std::vector<NodeId> members_;
   JobTokens* const tokens_;

@@ -483,7 +483,8 @@ absl::StatusOr<std::optional<Namespace::LeaseInfo>> Namespace::LeaseAt(
 
 Namespace::MirrorStatus Namespace::mirror() const {
   const Outbox& outbox = impl_->state().outbox;
-  return {outbox.record(), outbox.rows(), outbox.bytes(), outbox.trim_pending()};
+  return {outbox.record(), outbox.rows(), outbox.bytes(),
+          outbox.trim_pending(impl_->state().HasVersion(kVersion050))};
 }
 
 const RecoveryRecord& Namespace::recovery() const { return impl_->state().recovery; }

@@ -122,6 +122,8 @@ absl::StatusOr<std::unique_ptr<NodeDevices>> NodeDevices::Open(const Config& con
   self->jobs_ =
       std::make_unique<storage::JobRunner>(self->state_.get(), storage::JobRunner::Options());
   JFS_ASSIGN_OR_RETURN(self->mirror_, MirrorCalls::Create(config.mirror));
+  if (config.mirror.bucket.has_value() && !config.mirror.bucket->is_bucket())
+    self->mirror_->Identify(/*create=*/config.mirror.upload);
   LogMirrorSettings(config.mirror, config.meta_dir);
   JFS_RETURN_IF_ERROR(self->WatchQueues(inputs));
   return self;

@@ -43,7 +43,7 @@ std::string PortSetting(const Config& config, size_t listener) {
 }
 
 node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& meta,
-                            uint64_t block_bytes, const std::string& mirror_id) {
+                            uint64_t block_bytes) {
   node::Config config;
   config.raft.self = from.self;
   for (size_t i = 1; from.self == from.place && i <= from.masters.size(); ++i) {
@@ -77,7 +77,7 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   config.directory_cache_size = from.directory_cache_entries;
   config.limits = from.limits;
   config.file_leases.hard = from.lease_hard_limit;
-  config.mirror = MakeNodeMirrorConfig(from.mirror, mirror_id);
+  config.mirror = MakeNodeMirrorConfig(from.mirror);
   // As a NameNode's: the superuser is who runs it.
   config.self = {FindOwnUser(from.security), {from.superuser_group}, true, ""};
   return config;
@@ -96,8 +96,7 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
   for (size_t i = 0; i < config->namespaces.size(); ++i)
     self->port_settings_.push_back(PortSetting(*config, i));
   self->node_ =
-      node::MakeNode(MakeNodeConfig(*config, *meta, self->devices_->log_disk().block_bytes(),
-                                    self->devices_->mirror().store_id()),
+      node::MakeNode(MakeNodeConfig(*config, *meta, self->devices_->log_disk().block_bytes()),
                      self->devices_->store(), net::EventLoop::Now(), TrueRandom());
   if (config->audit.level != AuditConfig::Level::kOff) {
     JFS_ASSIGN_OR_RETURN(self->audit_, AuditLog::Open(config->audit, self->node_.get(),

@@ -49,6 +49,7 @@ void MirrorBucket::UseDirectory() {
     Record(name, body, sent_late_.contains(name));
   };
   real_ = RealMirrorStore::InDirectory(world_, record);
+  is_directory_ = true;
 }
 
 void MirrorBucket::UseS3() {

@@ -47,6 +47,7 @@ class MirrorBucket {
   // and the clock cannot be changed. REQUIRES: there are no objects.
   void UseDirectory();
   void UseS3();
+  bool is_directory() const { return is_directory_; }
 
   // These are as in Tablestore.
   void Call(DecisionKey process, uint64_t number, mirror::ObjectRequest request,
@@ -78,6 +79,7 @@ class MirrorBucket {
   std::vector<Tablestore::FenceWatcher> watchers_;
   Condition condition_ = Condition::kHonored;
   Duration clock_ahead_ = 0;
+  bool is_directory_ = false;
   std::set<std::string> sent_late_;  // to the real store
   std::unique_ptr<RealMirrorStore> real_;
 };

@@ -43,9 +43,7 @@ std::optional<uint64_t> FindPosition(const std::string& error, std::string_view 
   const size_t at = error.find(words);
   if (at == std::string::npos) return std::nullopt;
   const std::string rest = error.substr(at + words.size());
-  size_t digits = 0;
-  const uint64_t lineage = std::stoull(rest, &digits);
-  return mirror::PositionOf(lineage, std::stoull(rest.substr(digits + 1)));
+  return mirror::ParsePosition(rest.substr(0, rest.find_first_not_of("0123456789:")));
 }
 
 class MirrorRun {
@@ -400,7 +398,7 @@ class MirrorRun {
     if (lives && dice_.Percent(10))
       bucket_ != nullptr ? CheckGarbageIsCollected() : CheckNothingIsLeft();
     if (lives && bucket_ != nullptr && config_.faults.Has(FaultKind::kStoreUnfit)) BecomeUnfit();
-    if (lives && bucket_ != nullptr && dice_.Percent(10)) return LoseCheckpoint();
+    if (lives && bucket_ != nullptr && dice_.Percent(10)) return LoseObjects();
     if (!lives || dice_.Percent(20)) LoseEverything();
   }
 
@@ -418,8 +416,9 @@ class MirrorRun {
   }
 
   // The writer must notice that, and repair the mirror.
-  void LoseCheckpoint() {
+  void LoseObjects() {
     world_->RunUntil(20 * kSecond, [] { return false; });  // deposed leaders end
+    if (dice_.Percent(50)) return RestoreOlderCopy();
     const mirror::CheckpointId lost = fence_->manifest;
     if (lost.writer == 0 || config_.node.mirror.upload_limits.bucket.retention > kBound) return;
     std::vector<std::string> names = {mirror::ManifestName(lost)};
@@ -432,6 +431,29 @@ class MirrorRun {
     site_.corrupt = true;
     Await("a lost checkpoint is not replaced",
           [&] { return bucket_->slots().rbegin()->second.fence.manifest != lost; });
+    LoseEverything();
+  }
+
+  // The writer's next slots leave a gap behind them.
+  void RestoreOlderCopy() {
+    auto copy = bucket_->objects();
+    const auto write = [&] {
+      Owner()->Write(dice_.Between(0, UINT64_MAX));
+      Await("the mirror does not go on", [&] { return Owner()->IsSynced(); });
+    };
+    write();
+    world_->RunUntil(dice_.Between(0, 40 * kSecond), [] { return false; });
+    world_->Trace("!bucket", "an older copy is restored");
+    // A probe that loses its object fails, and says so.
+    for (const auto& object : bucket_->objects()) {
+      if (object.first.starts_with(mirror::kProbeFolder)) copy.insert(object);
+    }
+    bucket_->objects() = std::move(copy);
+    site_.corrupt = true;
+    write();
+    world_->RunUntil(2 * config_.node.mirror.upload_limits.bucket.check_interval,
+                     [] { return false; });
+    Await("the mirror is not repaired", [&] { return Owner()->IsSynced(); });
     LoseEverything();
   }
 

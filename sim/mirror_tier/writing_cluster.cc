@@ -133,7 +133,7 @@ void WritingCluster::BeginBackfill(std::string replaces) {
 bool WritingCluster::IsSynced() const {
   if (trimmed_ != history_.last() || writer_.backfill.has_value()) return false;
   const mirror::UploadStatus now = status();
-  return now.phase == mirror::UploadPhase::kRunning &&
+  return now.phase == mirror::UploadPhase::kRunning && !now.corrupt_since.has_value() &&
          (site_->service->bucket() != nullptr || now.applied == history_.last());
 }
 

@@ -145,7 +145,25 @@ void Deployment::StartIfDown(NodeId node) {
   heartbeats_.insert_or_assign(node, HeartbeatPort(world_, &process(node), options));
   ManagerOf(node)->Exclude(excluded_);
   ports_.OnStart(&process(node));
+  const node::MirrorConfig mirror = process(node).config().mirror;
+  if (mirror_link_ || !mirror.bucket || !service_->bucket()->is_directory())
+    return process(node).Start();
+  node::MirrorConfig unknown = mirror;
+  unknown.instance.clear();
+  process(node).Configure(unknown);
   process(node).Start();
+  process(node).Configure(mirror);
+  process(node).Take(node::MirrorIdentified{absl::NotFoundError("it is not mounted")});
+  unidentified_.insert(node);
+}
+
+void Deployment::SetMirrorLink(bool up) {
+  mirror_link_ = up;
+  if (!up) return;
+  for (const NodeId node : std::exchange(unidentified_, {})) {
+    const node::MirrorConfig& mirror = process(node).config().mirror;
+    process(node).Take(node::MirrorIdentified{.instance = mirror.instance, .site = mirror.site});
+  }
 }
 
 void Deployment::CutPower() {

@@ -82,8 +82,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   void Exclude(std::set<std::string, std::less<>> names);
   bool has_journal() const { return options_.config.journal.has_value(); }
   bool grown() const { return masters_.size() > options_.config.raft.initial_members.size(); }
-  // While the link is down, no request reaches the mirror.
-  void SetMirrorLink(bool up) { mirror_link_ = up; }
+  // While the link is down, no request reaches the mirror, and a directory is not mounted.
+  void SetMirrorLink(bool up);
 
   // Until then, no client and no data server reaches the master.
   void CutOffClients(NodeId node, Micros until) { cut_off_until_[node] = until; }
@@ -185,6 +185,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   std::map<NodeId, uint64_t> commands_applied_;  // before this step
   MirrorService* service_ = nullptr;
   bool mirror_link_ = true;
+  std::set<NodeId> unidentified_;  // have started while the directory was not mounted
   int32_t last_call_ = 0;
 };
 

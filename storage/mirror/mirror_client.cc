@@ -1,5 +1,9 @@
 #include "storage/mirror/mirror_client.h"
 
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <chrono>
 #include <condition_variable>
 #include <mutex>
 #include <random>
@@ -8,17 +12,46 @@
 
 #include "absl/strings/str_format.h"
 
+#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/mirror/bucket/layout.h"
 #include "storage/mirror/bucket_mirror_store.h"
 #include "storage/mirror/directory_mirror_store.h"
 
 namespace jfs::storage {
+namespace {
+
+absl::StatusOr<DirectoryIdentity> IdentifyDirectory(MirrorStore* store, const std::string& path,
+                                                    bool create) {
+  using Answer = mirror::ObjectOutcome::Kind;
+  const std::string name = "mirror/id";
+  mirror::ObjectOutcome read = store->Execute(mirror::ReadObject(name));
+  if (read.kind == Answer::kMissing) {
+    if (!create) return DirectoryIdentity{.site = path};
+    std::random_device random;
+    const mirror::ObjectOutcome created = store->Execute(
+        mirror::CreateObject(name, absl::StrFormat("%08x%08x\n", random(), random())));
+    if (created.kind == Answer::kFailed) return absl::UnavailableError(created.problem);
+    read = store->Execute(mirror::ReadObject(name));
+  }
+  JFS_RETURN_IF_ERROR(mirror::StatusOfRead(name, read));
+  // A copy has the same id, but other inodes, whose numbers all clients of a share see alike. The
+  // file's alone would not do, because a copy can consist of hard links.
+  struct stat folder, file;
+  const std::string file_path = Concat(path, "/", name);
+  if (stat((path + "/mirror").c_str(), &folder) != 0 || stat(file_path.c_str(), &file) != 0)
+    return absl::ErrnoToStatus(errno, "cannot stat " + file_path);
+  return DirectoryIdentity{std::move(read.body), Concat(folder.st_ino, "/", file.st_ino)};
+}
+
+}  // namespace
 
 struct MirrorClient::Shared {
   std::unique_ptr<MirrorStore> store;
-  std::mutex mutex;  // guards the rest, and is held during callbacks
+  std::string directory;  // empty for a bucket
+  std::mutex mutex;       // guards the rest, and is held during callbacks
   bool closed = false;
+  std::condition_variable closing;
   MirrorRequestCounts counts;
 };
 
@@ -30,8 +63,8 @@ absl::StatusOr<std::unique_ptr<MirrorClient>> MirrorClient::Create(const S3Optio
   constexpr std::string_view kFile = "file://";
   auto shared = std::make_shared<Shared>();
   if (options.address.uri.starts_with(kFile)) {
-    shared->store =
-        std::make_unique<DirectoryMirrorStore>(options.address.uri.substr(kFile.size()));
+    shared->directory = options.address.uri.substr(kFile.size());
+    shared->store = std::make_unique<DirectoryMirrorStore>(shared->directory);
   } else {
     JFS_ASSIGN_OR_RETURN(shared->store, BucketMirrorStore::Open(options));
   }
@@ -42,6 +75,7 @@ MirrorClient::~MirrorClient() {
   shared_->store->Cancel();
   const std::lock_guard<std::mutex> lock(shared_->mutex);
   shared_->closed = true;
+  shared_->closing.notify_all();
 }
 
 void MirrorClient::Call(mirror::ObjectRequest request, Done done) {
@@ -74,19 +108,18 @@ std::vector<mirror::ObjectOutcome> MirrorClient::CallAndWait(
   return outcomes;
 }
 
-absl::StatusOr<std::string> MirrorClient::Identify(bool create) {
-  const std::string name = "mirror/id";
-  mirror::ObjectOutcome read = shared_->store->Execute(mirror::ReadObject(name));
-  if (create && read.kind == mirror::ObjectOutcome::Kind::kMissing) {
-    std::random_device random;
-    const mirror::ObjectOutcome created = shared_->store->Execute(
-        mirror::CreateObject(name, absl::StrFormat("%08x%08x\n", random(), random())));
-    if (created.kind == mirror::ObjectOutcome::Kind::kFailed)
-      return absl::UnavailableError(created.problem);
-    read = shared_->store->Execute(mirror::ReadObject(name));
-  }
-  JFS_RETURN_IF_ERROR(mirror::StatusOfRead(name, read));
-  return std::move(read.body);
+void MirrorClient::Identify(bool create,
+                            std::function<void(absl::StatusOr<DirectoryIdentity>)> done) {
+  threads_.Run([shared = shared_, create, done = std::move(done)] {
+    while (true) {
+      const auto identity = IdentifyDirectory(shared->store.get(), shared->directory, create);
+      std::unique_lock<std::mutex> lock(shared->mutex);
+      if (!shared->closed) done(identity);
+      if (identity.ok() ||
+          shared->closing.wait_for(lock, std::chrono::seconds(1), [&] { return shared->closed; }))
+        return;
+    }
+  });
 }
 
 MirrorRequestCounts MirrorClient::counts() const {

@@ -21,6 +21,13 @@ struct MirrorRequestCounts {
   uint64_t failed = 0;
 };
 
+struct DirectoryIdentity {
+  // Random, and tells the directory from another one with the same path. Empty: it has none, as a
+  // copy of a bucket.
+  std::string id;
+  std::string site;  // tells the directory from its copies
+};
+
 // Executes requests to the store of a mirror on background threads. Thread-safe.
 class MirrorClient {
  public:
@@ -36,9 +43,9 @@ class MirrorClient {
   // Makes the requests concurrently, and returns their outcomes in the same order.
   std::vector<mirror::ObjectOutcome> CallAndWait(
       const std::vector<mirror::ObjectRequest>& requests);
-  // Returns the random id in the store, which tells it from another one with the same path. With
-  // `create`, the store gets one if it has none. Otherwise that is NotFound. It blocks.
-  absl::StatusOr<std::string> Identify(bool create);
+  // Tries every second to identify a directory, until it succeeds. With `create`, it gets an id if
+  // it has none. `done` gets each result on a background thread, which it must not block.
+  void Identify(bool create, std::function<void(absl::StatusOr<DirectoryIdentity>)> done);
   MirrorRequestCounts counts() const;
 
  private:

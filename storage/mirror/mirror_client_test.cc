@@ -1,6 +1,7 @@
 #include "storage/mirror/mirror_client.h"
 
 #include <filesystem>
+#include <future>
 #include <memory>
 #include <string>
 #include <vector>
@@ -34,6 +35,16 @@ class MirrorClientTest : public testing::Test {
     return client_->CallAndWait({request}).front();
   }
 
+  static DirectoryIdentity Identify(const std::string& path, bool create) {
+    const auto client = MirrorClient::Create({.address = {"file://" + path}}).value();
+    std::promise<DirectoryIdentity> identity;
+    client->Identify(create, [&](const auto& found) {
+      if (found.ok()) identity.set_value(*found);
+      std::filesystem::create_directories(path);  // the share is mounted late
+    });
+    return identity.get_future().get();
+  }
+
   os::TemporaryDirectory directory_;
   FakeS3 service_;
   std::unique_ptr<MirrorClient> client_;
@@ -54,9 +65,7 @@ TEST_F(MirrorClientTest, AnUndecidedConflictIsNoRefusal) {
 
 TEST_F(MirrorClientTest, ADirectoryThatIsGoneIsNotEmpty) {
   Connect("file");
-  EXPECT_TRUE(absl::IsNotFound(client_->Identify(/*create=*/false).status()));
-  const std::string id = client_->Identify(/*create=*/true).value();
-  EXPECT_EQ(client_->Identify(/*create=*/true).value(), id);
+  ASSERT_TRUE(Ask(CreateObject("mirror/id", "x")).done());
   std::filesystem::rename(directory_.path(), directory_.path() + "-moved");
   std::filesystem::create_directory(directory_.path());
   for (const auto& request :
@@ -67,7 +76,22 @@ TEST_F(MirrorClientTest, ADirectoryThatIsGoneIsNotEmpty) {
     EXPECT_THAT(outcome.problem, HasSubstr("was removed"));
   }
   std::filesystem::rename(directory_.path() + "-moved", directory_.path());
-  EXPECT_EQ(client_->Identify(/*create=*/false).value(), id);
+  EXPECT_EQ(Ask(mirror::ReadObject("mirror/id")).body, "x");
+}
+
+TEST_F(MirrorClientTest, AnotherPathIsTheSameSiteButACopyOfHardLinksIsNot) {
+  namespace fs = std::filesystem;
+  const fs::path root = directory_.path();
+  EXPECT_EQ(Identify(root / "original", /*create=*/false).id, "");
+  const DirectoryIdentity original = Identify(root / "original", /*create=*/true);
+  EXPECT_NE(original.id, "");
+  fs::create_directory_symlink(root / "original", root / "mounted");
+  fs::copy(root / "original", root / "copy",
+           fs::copy_options::recursive | fs::copy_options::create_hard_links);
+  EXPECT_EQ(Identify(root / "mounted", /*create=*/true).site, original.site);
+  const DirectoryIdentity copy = Identify(root / "copy", /*create=*/true);
+  EXPECT_EQ(copy.id, original.id);
+  EXPECT_NE(copy.site, original.site);
 }
 
 }  // namespace

@@ -223,3 +223,46 @@ def test_masters_must_share_the_directory(check, cluster):
     cluster("kill", number)
     cluster("start")
     wait_for("the leader to notice", lambda: "another directory" in cluster.jfs("-metaStatus", "-detail").text)
+
+
+def explained(cluster):
+    return cluster.jfs("-metaStatus", "-detail", "-explain").text
+
+
+def test_a_directory_that_is_mounted_late(check, work, cluster):
+    cluster.start(QUICK_SEAL, masters=1, data_servers=1, flags=["--mirror-dir"], groups=None)
+    cluster.fs("-put", random_file(work / "file", 500), "/before").must()
+    cluster.wait_for_synced(120)
+    cluster("stop")
+    mirror, away = cluster.directory / "mirror", cluster.directory / "away"
+    mirror.rename(away)
+    cluster("start")
+    check.that("the leader says why it waits", wait_for("the error", lambda: "cannot open namespace.mirror.uri" in explained(cluster)))
+    away.rename(mirror)
+    cluster.fs("-put", work / "file", "/after").must()
+    cluster.wait_for_synced(120)
+    # Its heartbeats take the fencing token to the block store.
+    cluster("restart")
+    cluster.fs("-put", work / "file", "/later").must()
+    cluster.wait_for_synced(120)
+    cluster("kill-all")
+    cluster("wipe")
+    cluster("change", "namespace.backend.rocksdb.recovery.mode=true")
+    cluster.recover(120)
+    cluster.end_recovery()
+    check.reads("the recovery has the file", cluster.fs("-cat", "/after"), work / "file")
+    check.that("and owns the block store", wait_for("the role", lambda: "owner" in cluster.jfs("-report").text))
+
+
+def test_an_older_copy_is_restored_under_the_leader(check, work, cluster):
+    cluster.start(masters=1, flags=["--mirror-dir"], groups=None)
+    cluster.wait_for_synced(120)
+    kept = objects(cluster, "log")
+    cluster.fs("-mkdir", "/a").must()
+    cluster.wait_for_synced(120)
+    for slot in set(objects(cluster, "log")) - set(kept):
+        slot.unlink()
+    cluster.fs("-mkdir", "/b").must()
+    wait_for("the leader to notice", lambda: "the mirror is corrupt" in (cluster.directory / "log/master-1.log").read_text(), 120)
+    cluster.wait_for_synced(120)
+    check.succeeds("mirror and state agree", show(cluster.jfs("-metaVerify")))

@@ -23,6 +23,7 @@ Checkpointer::Checkpointer(const UploadLimits& limits, UploadIo* io)
     : limits_(limits),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest),
+      rebuilds_(io->status().corrupt_since.has_value()),
       next_checkpoint_(io->now() + limits.bucket.checkpoint_pause) {}
 
 void Checkpointer::Advance(const Fence& fence) {
@@ -31,7 +32,8 @@ void Checkpointer::Advance(const Fence& fence) {
   if (!checkpoint_.has_value()) {
     // Reads of an abandoned catch-up may still be in flight.
     if (io_->InFlight(CallPurpose::kCheckpoint) > 0 || !IsDue(fence)) return;
-    if (std::exchange(rebuilds_, false)) dirty_.emplace(Manifest());
+    repairs_ = std::exchange(rebuilds_, false);
+    if (repairs_) dirty_.emplace(Manifest());
     std::vector<bool> dirty = dirty_->Take();
     checkpoint_.emplace(limits_.bucket, fence, dirty_->manifest(), std::move(dirty), &numbers_);
     credit_ = 0;
@@ -73,6 +75,8 @@ void Checkpointer::Rebuild(std::string_view why) {
   if (!dirty_.has_value()) dirty_.emplace(Manifest());
   unmarked_.reset();
   rebuilds_ = true;
+  UploadStatus& status = io_->status();
+  status.corrupt_since = status.corrupt_since.value_or(status.mirrored);
   io_->WakeAt(io_->now() + 1);
 }
 
@@ -141,6 +145,7 @@ void Checkpointer::OnCommitted(const Fence& fence, const std::optional<JournalRu
              Concat("checkpoint at sequence ", fence.checkpoint, ": ", checkpoint_->rows(),
                     " rows written, tables: ", checkpoint_->manifest().tables.size()));
     checkpoint_.reset();
+    if (repairs_ && !rebuilds_) io_->status().corrupt_since.reset();
     next_checkpoint_ = io_->now() + limits_.bucket.checkpoint_pause;
   }
   if (!run.has_value() || !dirty_.has_value()) return;

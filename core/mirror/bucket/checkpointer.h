@@ -53,7 +53,8 @@ class Checkpointer {
 
   std::optional<DirtyTables> dirty_;
   std::optional<SlotReader> unmarked_;  // the journal of earlier leaders
-  bool rebuilds_ = false;
+  bool rebuilds_ = false;               // the next checkpoint has all rows
+  bool repairs_ = false;                // so has the current one
   Micros next_checkpoint_;
 
   std::optional<Checkpoint> checkpoint_;

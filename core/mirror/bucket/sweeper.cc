@@ -15,8 +15,10 @@ namespace jfs::mirror {
 
 Sweeper::Sweeper(const UploadLimits& limits, UploadIo* io)
     : retention_(limits.bucket.retention),
+      check_interval_(limits.bucket.check_interval),
       io_(io),
-      backoff_(limits.retry_first, limits.retry_longest) {
+      backoff_(limits.retry_first, limits.retry_longest),
+      next_check_(io->now() + check_interval_) {
   // Leaders may change more often than that.
   backoff_.Rest(io->now(), std::min(interval(), limits.bucket.checkpoint_pause));
 }
@@ -31,7 +33,18 @@ void Sweeper::Send(Stage stage, ObjectRequest request) {
 }
 
 void Sweeper::Advance(const Fence& fence, const Manifest* manifest) {
-  if (io_->InFlight(CallPurpose::kSweep) > 0 || !io_->Due(backoff_.until())) return;
+  if (unchecked_ == 0) unchecked_ = fence.revision;
+  if (io_->InFlight(CallPurpose::kSweep) > 0) return;
+  if (io_->Due(next_check_)) {
+    next_check_ = io_->now() + check_interval_;
+    if (std::exchange(checks_all_, false) && !fence.spans.empty() && !io_->status().corrupt_since)
+      unchecked_ = std::min(unchecked_, fence.spans.front().begin);
+    unchecked_ = std::max({unchecked_, fence.slot.floor.keep_from, fence.slot.swept, swept_});
+    expected_ = checking_to_ = fence.revision;
+    if (expected_ >= unchecked_) return CheckSlots(SlotName(expected_ + 1));
+  }
+  if (!io_->Due(backoff_.until())) return;
+  checks_all_ = true;
   begun_ = fence.slot;
   swept_ = std::max({swept_, begun_.swept, uint64_t{1}});
   unseen_.clear();
@@ -45,12 +58,17 @@ void Sweeper::Advance(const Fence& fence, const Manifest* manifest) {
 
 std::string Sweeper::OnResponse(const ObjectOutcome& outcome) {
   if (outcome.kind == ObjectOutcome::Kind::kFailed) {
-    backoff_.Failed(io_->now());
-    io_->Failed("cannot collect the mirror's garbage", outcome.problem);
+    const bool checks = stage_ == Stage::kCheckSlots;
+    if (!checks) backoff_.Failed(io_->now());
+    io_->Failed(checks ? "cannot list the mirror's slots" : "cannot collect the mirror's garbage",
+                outcome.problem);
     return "";
   }
   io_->Succeeded();
   switch (stage_) {
+    case Stage::kCheckSlots:
+      OnSlotsListed(outcome);
+      break;
     case Stage::kReadFirstSlot:
       OnFirstSlot(outcome);
       break;
@@ -69,6 +87,28 @@ std::string Sweeper::OnResponse(const ObjectOutcome& outcome) {
       break;
   }
   return std::exchange(loss_, "");
+}
+
+void Sweeper::CheckSlots(std::string after) {
+  const uint64_t limit = std::min<uint64_t>(expected_ - unchecked_ + 1, LimitOf(Knob::kSweptNames));
+  Send(Stage::kCheckSlots, ListObjects(kSlotFolder, std::move(after), limit));
+}
+
+void Sweeper::OnSlotsListed(const ObjectOutcome& outcome) {
+  bool gap = !outcome.more;
+  for (const ListedObject& object : outcome.listed) {
+    const std::optional<uint64_t> revision = ParseSlotName(object.name);
+    if (revision == expected_)
+      --expected_;
+    else if (revision.has_value())
+      gap = true;
+  }
+  if (expected_ >= unchecked_) {
+    if (!gap) return CheckSlots(outcome.listed.back().name);
+    loss_ = SlotName(expected_) + " is missing";
+  }
+  // A restore that removes older slots also removes the newest, which is therefore checked again.
+  unchecked_ = checking_to_ + (loss_.empty() ? 0 : 1);
 }
 
 // Follows the first slots back to those of the last sweep.

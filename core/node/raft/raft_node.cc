@@ -194,6 +194,7 @@ void RaftNode::HandleWhileRecovering(const Input& input) {
                  [&](const Drain&) { out_.drained = true; },
                  [&](const DiskSpace& space) { disk_low_at_start_ = space.low; },
                  [&](const LimitsReloaded& reloaded) { config_.Reload(reloaded); },
+                 [&](const MirrorIdentified& found) { OnMirrorIdentified(found); },
                  [&](const auto& other) {
                    if constexpr (requires { other.call; }) {
                      out_.replies.push_back(
@@ -226,6 +227,7 @@ void RaftNode::Handle(const Input& input) {
           [&](const StagedInstalled& installed) { OnStagedInstalled(installed); },
           [&](const StoreFailed& failed) { CheckState(failed.status); },
           [&](const MirrorAnswered& answered) { mirror_.OnAnswer(answered, now_); },
+          [&](const MirrorIdentified& found) { OnMirrorIdentified(found); },
           [&](const DiskSpace& space) { StepRaft(raft::DiskSpace{space.low}); },
           [&](const LimitsReloaded& reloaded) { config_.Reload(reloaded); },
           [&](const Drain&) {
@@ -244,6 +246,12 @@ void RaftNode::Handle(const Input& input) {
           [&](const auto& snapshot_job) { snapshots_.Handle(context(), snapshot_job); },
       },
       input);
+}
+
+void RaftNode::OnMirrorIdentified(const MirrorIdentified& found) {
+  config_.mirror.instance = found.instance;
+  config_.mirror.site = found.site;
+  mirror_.OnIdentified(found.status);
 }
 
 void RaftNode::OnClientCommand(ClientCommand call) {

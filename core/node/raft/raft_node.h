@@ -72,6 +72,7 @@ class RaftNode final : public Node {
   // Inputs.
   void HandleWhileRecovering(const Input& input);
   void Handle(const Input& input);
+  void OnMirrorIdentified(const MirrorIdentified& found);
   void OnClientCommand(ClientCommand call);
   // Returns false if the client must retry. An error is a failed read.
   absl::StatusOr<bool> Admit(const StepContext& step, ClientCommand* call);

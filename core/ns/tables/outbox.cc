@@ -9,9 +9,13 @@
 
 namespace jfs::ns {
 
-bool Outbox::trim_pending() const {
-  if (rows_.empty()) return false;
-  return !recording() || rows_.begin()->first <= record_.mirrored;
+bool Outbox::IsOldestMirrored() const {
+  return !rows_.empty() && rows_.begin()->first <= record_.mirrored;
+}
+
+bool Outbox::trim_pending(bool finalized) const {
+  const bool overflowed = record_.state == MirrorState::kStale && !record_.foreign;
+  return recording() || (finalized && overflowed) ? IsOldestMirrored() : !rows_.empty();
 }
 
 void Outbox::RestoreRecord(const MirrorRecord& record, uint64_t row_hash) {
@@ -101,7 +105,7 @@ void Outbox::Add(outbox::OutboxRow row, RowWriter* rows) {
   // Finish removes a fixed number of rows, but the limit is in bytes. With large entries, rows that
   // the mirror has had for long could fill the outbox and make the mirror stale. So this makes room
   // for the new row, and no more than that.
-  while (bytes_ + bytes > record_.cap_bytes && trim_pending()) RemoveOldest(rows);
+  while (bytes_ + bytes > record_.cap_bytes && IsOldestMirrored()) RemoveOldest(rows);
   if (bytes_ + bytes > record_.cap_bytes && !record_.whole) return Stop(MirrorState::kStale);
   record_.last = row.last;
   record_.chain = outbox::NextChain(record_.chain, value);
@@ -116,8 +120,8 @@ void Outbox::RemoveOldest(RowWriter* rows) {
   rows_.erase(oldest);
 }
 
-void Outbox::Finish(RowWriter* rows) {
-  for (int i = 0; i < kTrimRows && trim_pending(); ++i) RemoveOldest(rows);
+void Outbox::Finish(bool finalized, RowWriter* rows) {
+  for (int i = 0; i < kTrimRows && trim_pending(finalized); ++i) RemoveOldest(rows);
   if (record_ == written_) return;
   record_hash_ = rows->Replace(MetaKey(MetaRow::kMirror), record_hash_, EncodeRecord(record_));
   written_ = record_;

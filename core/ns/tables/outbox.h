@@ -27,7 +27,9 @@ class Outbox {
   // Returns whether mutations are recorded in the outbox.
   bool recording() const { return record_.recording(); }
   // Returns whether there are rows that are no longer needed. Each log entry removes some.
-  bool trim_pending() const;
+  // `finalized`: the cluster has kVersion050. Then the rows that a stale mirror is not known to
+  // have stay until the backfill: their chain shows whether the masters were rolled back.
+  bool trim_pending(bool finalized) const;
 
   // Take in the stored rows when the state is loaded. RestoreRow returns false if the key is not
   // that of an outbox row.
@@ -67,7 +69,7 @@ class Outbox {
   void Add(outbox::OutboxRow row, RowWriter* rows);
   // Removes rows that are no longer needed, and writes the record if it has changed. Call it at the
   // end of each log entry.
-  void Finish(RowWriter* rows);
+  void Finish(bool finalized, RowWriter* rows);
 
  private:
   struct Kept {
@@ -77,7 +79,8 @@ class Outbox {
 
   // Ends the recording.
   void Stop(MirrorState state);
-  // REQUIRES: trim_pending().
+  bool IsOldestMirrored() const;
+  // REQUIRES: there is a row.
   void RemoveOldest(RowWriter* rows);
 
   MirrorRecord record_;

@@ -109,11 +109,12 @@ TEST(OutboxTest, OverTheCapTheMirrorIsStaleForGood) {
   EXPECT_EQ(stale.state, MirrorState::kStale);
   EXPECT_EQ(stale.last + 1, world.ns().position().sequence());
   world.Reopen();
-  while (world.ns().mirror().trim_pending) world.Run(Advance{});
-  EXPECT_EQ(SequencesKept(&world), std::vector<uint64_t>());
   world.Make("/more/");
   world.Run(MirrorProgress{stale.last});
   EXPECT_EQ(world.ns().mirror().record, stale);
+  EXPECT_EQ(SequencesKept(&world).size(), stale.last);
+  world.Run(DisableMirror{});
+  while (world.ns().mirror().trim_pending) world.Run(Advance{});
   EXPECT_EQ(SequencesKept(&world), std::vector<uint64_t>());
   EXPECT_EQ(world.Findings(), "");
 }

@@ -680,7 +680,7 @@ absl::Status Transaction::Finish() {
   state_.counters_row_hash = rows_.Replace(MetaKey(MetaRow::kCounters), state_.counters_row_hash,
                                            EncodeRecord(state_.counters));
   if (state_.outbox.recording()) FillOutbox();
-  state_.outbox.Finish(&rows_);
+  state_.outbox.Finish(state_.HasVersion(kVersion050), &rows_);
   WriteHashAndSummary({state_.state_hash, state_.retry_cache.totals(), state_.detached}, batch_);
   return absl::OkStatus();
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
@@ -18,13 +19,17 @@ absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadMirror(
   mirror.upload = mirror.wait = false;
   mirror.recovery = true;
   JFS_ASSIGN_OR_RETURN(const auto calls, MirrorCalls::Create(mirror));
-  node::OfflineRecovery::Options options = {MakeNodeMirrorConfig(mirror, /*store_id=*/"offline"),
-                                            limits, store_timeout};
+  node::OfflineRecovery::Options options = {MakeNodeMirrorConfig(mirror), limits, store_timeout};
+  // Nobody compares the directory, and no fencing token names it.
+  if (options.mirror.instance.empty()) options.mirror.instance = "offline";
   JFS_ASSIGN_OR_RETURN(auto recovery, node::OfflineRecovery::Create(std::move(options), into,
                                                                     net::EventLoop::Now()));
   while (!recovery->finished()) {
     const Micros now = net::EventLoop::Now();
-    JFS_ASSIGN_OR_RETURN(node::Output out, recovery->Step(now, os::WallNow(), calls->Take()));
+    std::vector<node::MirrorAnswered> answers;
+    for (node::Input& input : calls->Take())
+      answers.push_back(std::get<node::MirrorAnswered>(std::move(input)));
+    JFS_ASSIGN_OR_RETURN(node::Output out, recovery->Step(now, os::WallNow(), std::move(answers)));
     for (node::CallMirror& call : out.mirror) calls->Start(std::move(call));
     progress(*recovery);
     pollfd ready{.fd = calls->event_fd(), .events = POLLIN};

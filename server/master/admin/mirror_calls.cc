@@ -2,33 +2,18 @@
 
 #include <utility>
 
-#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ots/exchange.h"
 #include "core/ots/retrying_call.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::master {
-namespace {
-
-// A master starts without its mirror, as it does while a bucket is away.
-std::string IdentifyDirectory(storage::MirrorClient* client, bool create) {
-  const absl::StatusOr<std::string> id = client->Identify(create);
-  // A copy of a bucket has no id.
-  if (id.ok() || absl::IsNotFound(id.status())) return "directory " + id.value_or("");
-  spdlog::error(Concat("namespace.mirror.uri: ", MessageOf(id.status())));
-  return "";
-}
-
-}  // namespace
 
 absl::StatusOr<std::unique_ptr<MirrorCalls>> MirrorCalls::Create(const MirrorConfig& config) {
   std::unique_ptr<MirrorCalls> calls(new MirrorCalls());
   if (config.bucket.has_value()) {
     JFS_ASSIGN_OR_RETURN(calls->bucket_,
                          storage::MirrorClient::Create(daemon::BucketOptions(*config.bucket)));
-    if (!config.bucket->is_bucket())
-      calls->store_id_ = IdentifyDirectory(calls->bucket_.get(), config.upload);
   }
   if (!config.configured()) return calls;
   tablestore::ClientOptions options;
@@ -41,6 +26,18 @@ absl::StatusOr<std::unique_ptr<MirrorCalls>> MirrorCalls::Create(const MirrorCon
   };
   JFS_ASSIGN_OR_RETURN(calls->client_, tablestore::Client::Create(std::move(options)));
   return calls;
+}
+
+void MirrorCalls::Identify(bool create) {
+  bucket_->Identify(create, [this, logged = false](auto identity) mutable {
+    if (identity.ok()) {
+      return answers_.Push(
+          node::MirrorIdentified{.instance = "directory " + identity->id, .site = identity->site});
+    }
+    if (!std::exchange(logged, true))
+      spdlog::error("namespace.mirror.uri: " + MessageOf(identity.status()));
+    answers_.Push(node::MirrorIdentified{identity.status()});
+  });
 }
 
 void MirrorCalls::Start(node::CallMirror call) {

@@ -28,25 +28,25 @@ class MirrorCalls {
   MirrorCalls(const MirrorCalls&) = delete;
   MirrorCalls& operator=(const MirrorCalls&) = delete;
 
+  // Makes Take return node::MirrorIdentified, until one is OK. A master starts without its mirror,
+  // as it does while a bucket is away. REQUIRES: the mirror is in a directory.
+  void Identify(bool create);
   // Begins a call. Called by the loop thread.
   void Start(node::CallMirror call);
   // Returns the answers since the last call. Each call gets exactly one. Never blocks. Called by
   // the loop thread.
-  std::vector<node::MirrorAnswered> Take() { return answers_.Take(); }
+  std::vector<node::Input> Take() { return answers_.Take(); }
   // Returns a descriptor for epoll, which is readable when Take has answers.
   int event_fd() const { return answers_.event_fd(); }
 
   // These return nothing if the mirror is not of their kind.
   std::optional<tablestore::ClientStats> tablestore_stats() const;
   std::optional<storage::MirrorRequestCounts> bucket_counts() const;
-  // See node::MirrorConfig::instance. Only of a directory.
-  const std::string& store_id() const { return store_id_; }
 
  private:
   MirrorCalls() = default;
 
-  os::NotifiedQueue<node::MirrorAnswered> answers_;
-  std::string store_id_;
+  os::NotifiedQueue<node::Input> answers_;
   // The last members, because their threads use the queue.
   std::unique_ptr<tablestore::Client> client_;
   std::unique_ptr<storage::MirrorClient> bucket_;

@@ -1,7 +1,5 @@
 #include "server/master/config/config.h"
 
-#include <filesystem>
-#include <fstream>
 #include <string>
 #include <vector>
 
@@ -463,25 +461,6 @@ INSTANTIATE_TEST_SUITE_P(
         ErrorCase{"BlockSize", kMeta + "dfs.blocksize=16\n", "f.cfg:2: dfs.blocksize: 16",
                   "min-block-size"}),
     [](const auto& info) { return std::string(info.param.name); });
-
-TEST(MirrorSiteTest, AnotherPathIsTheSameSiteButACopyOfHardLinksIsNot) {
-  namespace fs = std::filesystem;
-  const fs::path root = fs::path(::testing::TempDir()) / "sites";
-  fs::remove_all(root);
-  fs::create_directories(root / "original/mirror");
-  std::ofstream(root / "original/mirror/id") << "id";
-  fs::create_directory_symlink(root / "original", root / "mounted");
-  fs::copy(root / "original", root / "copy",
-           fs::copy_options::recursive | fs::copy_options::create_hard_links);
-  const auto site = [&](const char* name) {
-    MirrorConfig config;
-    config.upload = true;
-    config.bucket.emplace().uri = "file://" + (root / name).string();
-    return MakeNodeMirrorConfig(config, "id").site;
-  };
-  EXPECT_EQ(site("mounted"), site("original"));
-  EXPECT_NE(site("copy"), site("original"));
-}
 
 }  // namespace
 }  // namespace jfs::master

@@ -1,7 +1,5 @@
 #include "server/master/config/mirror_config.h"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 
 #include "absl/time/clock.h"
@@ -178,17 +176,6 @@ absl::Status RejectBucketKeys(const daemon::ConfigReader& reader) {
   return absl::OkStatus();
 }
 
-// A copy of a directory has the same id, but other inodes, whose numbers all clients of a share see
-// alike. The file's alone would not do, because a copy can consist of hard links.
-std::string SiteOf(const daemon::StoreSettings& store) {
-  if (store.is_bucket()) return store.endpoint.substr(0, store.endpoint.find_last_not_of('/') + 1);
-  const std::string path = store.uri.substr(std::string_view("file://").size());
-  struct stat directory, id;
-  const bool exists = stat((path + "/mirror").c_str(), &directory) == 0 &&
-                      stat((path + "/mirror/id").c_str(), &id) == 0;
-  return exists ? Concat(directory.st_ino, "/", id.st_ino) : path;
-}
-
 }  // namespace
 
 absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& text) {
@@ -214,7 +201,7 @@ absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& te
              "nor a local time such as '2026-03-01 14:30'"));
 }
 
-node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::string& store_id) {
+node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from) {
   node::MirrorConfig out{.bucket = from.bucket.has_value(),
                          .upload = from.upload,
                          .recovery = from.recovery,
@@ -233,13 +220,14 @@ node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::str
   }
   // Masters may reach one bucket through different gateways, and mount one share at different
   // paths.
-  out.instance = from.bucket->is_bucket() ? from.bucket->uri : store_id;
+  const std::string& gateway = from.bucket->endpoint;
+  out.instance = from.bucket->is_bucket() ? from.bucket->uri : "";
+  if (from.bucket->is_bucket()) out.site = gateway.substr(0, gateway.find_last_not_of('/') + 1);
   out.load_limits.target = from.target;
   out.load_limits.clone = from.clone;
   out.upload_limits.bucket.shares_clock = !from.bucket->is_bucket();
   out.secured = from.secured;
   out.reserves_space = true;
-  out.site = SiteOf(*from.bucket);
   out.upload_limits.bucket.retention = from.history;
   // Each run costs a request.
   out.upload_limits.append_interval = 500 * kMillisecond;

@@ -57,8 +57,8 @@ absl::StatusOr<MirrorConfig> ReadMirrorConfig(const daemon::ConfigReader& reader
 // The error says which forms there are.
 absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& text);
 
-// `store_id` identifies the directory of a file:// mirror (node::MirrorConfig::instance).
-node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::string& store_id);
+// A directory is identified later, by node::MirrorIdentified.
+node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from);
 
 }  // namespace jfs::master
 

@@ -172,9 +172,17 @@ void RollDisksBack(Installation* in) {
   in->cluster->ContinueHistory(history);
   const bool outage = in->dice.Percent(50);
   in->cluster->SetMirrorLink(!outage);
+  const bool unnoticed = outage && in->kind != MirrorKind::kNone && in->Slips(" unnoticed");
+  if (unnoticed) in->rack->CutPower(4 * kCleanupTime);
   in->book.Restart(in->cluster, in->mirror);
   for (uint64_t left = in->dice.Between(0, 60); left > 0; --left) {
     (void)in->cluster->Do(ns::Mkdirs{Concat("/too-early-", left)});
+  }
+  // The outbox overflows, and a backfill would replace the later mirror.
+  if (unnoticed && in->cluster->state().cluster_version() >= ns::kVersion050 &&
+      in->dice.Percent(50)) {
+    (void)in->cluster->Do(ns::SetMirror{.on = true, .outbox_bytes = 1});
+    (void)in->cluster->Do(ns::Mkdirs{"/too-much"});
   }
   Sleep(kCleanupTime);
   in->cluster->SetMirrorLink(true);
@@ -188,6 +196,7 @@ void RollDisksBack(Installation* in) {
     Violate("rollback", "a refusal does not mention the rollback");
   if (refusal == ns::Code::kSafeModeAfterRollback && in->cluster->CountErrors("rolled back") == 0)
     Violate("rollback", "the log does not mention the rollback");
+  if (unnoticed) Sleep(3 * kCleanupTime);  // the data servers return
   if (in->kind != MirrorKind::kNone) return Recover(in);
   in->book.Rescue(in->cluster, in->mirror);
   (void)in->cluster->Do(ns::SetSafeMode{.on = false});

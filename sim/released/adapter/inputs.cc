@@ -142,7 +142,8 @@ released::node::Input ToReleased(const node::Input& input) {
             for (const node::CallHandle call : in.calls) old.calls.insert(Convert(call));
             return old;
           },
-          // Runs with mixed versions have none of these three.
+          // Runs with mixed versions have none of these four.
+          [](const node::MirrorIdentified&) -> Input { return old_node::Tick{}; },
           [](const node::ChangeMasters&) -> Input { return old_node::Tick{}; },
           [](const node::LimitsReloaded&) -> Input { return old_node::Tick{}; },
           [](const node::PositionSeen&) -> Input { return old_node::Tick{}; },
