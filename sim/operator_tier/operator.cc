@@ -171,7 +171,7 @@ Setup::Odds OddsFor(const std::optional<Aim>& aim, FaultSet enabled) {
                                             kOldCopy,      kMasterAbsent};
   const bool needs_three =
       enabled.Has(aim->fault) && std::ranges::count(kNeedSpareMaster, aim->fault) > 0;
-  odds.dense_faults = needs_three ? 100 : 20;
+  odds.dense_faults = aim->procedure == NumberOf(&AddMasters) ? 0 : needs_three ? 100 : 20;
   ChooseMirror(*aim, &odds);
   odds.migration = aim->activity == kMigration ? 100 : 0;
   odds.unfinalized = aim->procedure == NumberOf(&Finalize) ? 100 : 0;
@@ -289,6 +289,7 @@ void Operator::Pursue() {
 }
 
 void Operator::ProvokeSnapshotTransfer(uint64_t number) {
+  if (!in_.cluster->CanSpareMaster()) return;
   in_.faults.Provoke(FaultKind::kDiskLost);
   Strike(kMaxSteps + number);
   const auto receives = [](const auto& master) { return master->state().stages_snapshot(); };

@@ -105,6 +105,13 @@ void ExcludeDataServer(Installation* in) {
   await_state("the drain of an excluded server", blocks::AdminState::kDrained);
   if (in->dice.Percent(50)) server.Crash(DataServer::Loss::kUnsynced, kSecond);
   in->book.AwaitReady(in->cluster);
+  // Somebody else may have begun to drain the other server.
+  if (in->faults.HasStruck(FaultKind::kDrain)) {
+    in->faults.AwaitCalm();
+    for (const auto& other : in->rack->servers()) {
+      if (other.get() != &server) other->Drain(false, kCleanupTime);
+    }
+  }
   FileClient writer(&in->rack->site(), "beside an excluded server");
   const Micros began = in->world->now();
   const std::string path = Concat("/excluded-", began.value);
