@@ -21,6 +21,7 @@ namespace {
 
 constexpr std::string_view kMetaBackfill = "metaBackfill";
 constexpr Duration kLookEvery = 500 * kMillisecond;
+constexpr Duration kUnseenTimeout = 10 * kSecond;
 constexpr Duration kReportEvery = 10 * kSecond;
 
 std::string TextOf(const MasterLine& line, std::string_view name) {
@@ -50,6 +51,11 @@ std::string Objection(const std::vector<MasterLine>& lines) {
                   "in the configuration of all masters, and restart them one by one");
   }
   return "";
+}
+
+bool IsMirrorUnseen(const std::vector<MasterLine>& lines) {
+  const MasterLine* const leader = LeaderOf(lines);
+  return leader != nullptr && FieldOf(*leader, "mirror_unseen") != nullptr;
 }
 
 // Prints the progress until the backfill has ended. Other leaders go on with it.
@@ -92,7 +98,18 @@ int Follow(const ServiceFlags& flags, const Service& service) {
 int MetaBackfill(const ServiceFlags& flags, const MetaBackfillOptions& options) {
   const absl::StatusOr<Service> service = FindService(flags);
   if (!service.ok()) return Fail(kMetaBackfill, service.status(), kUsageError);
-  const std::vector<MasterLine> lines = ViewOf(AskStatus(flags, *service));
+  std::vector<MasterLine> lines = ViewOf(AskStatus(flags, *service));
+  // Only the mirror itself can show that the masters were rolled back.
+  const Micros deadline = net::EventLoop::Now() + kUnseenTimeout;
+  while (options.replace.empty() && IsMirrorUnseen(lines)) {
+    if (net::EventLoop::Now() > deadline) {
+      return Fail(kMetaBackfill,
+                  "the leader has not reached the mirror yet, which may be newer than its state. "
+                  "Try again when it has: see nameraft master status --explain");
+    }
+    std::this_thread::sleep_for(std::chrono::microseconds(kLookEvery));
+    lines = ViewOf(AskStatus(flags, *service));
+  }
   if (const std::string objection = Objection(lines); !objection.empty()) {
     return Fail(kMetaBackfill, objection);
   }

@@ -8,15 +8,6 @@
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::mirror {
-namespace {
-
-// See UploadStatus::rival_lineage.
-uint64_t FindRivalLineage(const Writer& writer, const Fence& fence, bool diverged) {
-  if (fence.state == FenceState::kSealed) return fence.lineage + 1;
-  return fence.cluster != writer.cluster || diverged ? fence.lineage : 0;
-}
-
-}  // namespace
 
 FenceAcquirer::FenceAcquirer(const Terms& terms, Writer writer, PlantedBugs bugs, Keeper* keeper,
                              Backoff* backoff, UploadIo* io)
@@ -61,6 +52,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     io_->Refuse(problem, severity);
     return std::nullopt;
   };
+  io_->status().fence_read = true;
   if (IsLeased(fence)) {
     return refuse(Concat("another master has the fence: ", FormatFence(*fence)),
                   Event::Severity::kInfo);
@@ -76,21 +68,18 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     own = ReadOwnHistory(read.last);
   }
   if (!io_->state_ok()) return std::nullopt;
-  TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own.chain, StillClaims());
+  TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own, StillClaims());
+  const bool replaces_lost = take.begins_copy && fence && WouldReplaceLostChanges(*fence, own);
+  if (replaces_lost) {
+    take = {.problem = Concat("The backfill cannot begin: the mirror (", FormatFence(*fence),
+                              ") has mutations that this store lacks, so the masters' disks were "
+                              "rolled back. See 'After a rollback' in docs/operating/recover.md.")};
+  }
   if (take.kind == TakeOver::Kind::kRefused) {
-    if (fence.has_value())
-      io_->status().rival_lineage = FindRivalLineage(writer_, *fence, own.DiffersFrom(*fence));
+    if (fence.has_value()) NoteRival(*fence, replaces_lost || own.DiffersFrom(*fence));
     return refuse(take.problem, Event::Severity::kError);
   }
   if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
-  if (fence.has_value() && WouldReplaceLostChanges(*fence, own)) {
-    io_->status().rival_lineage = fence->lineage;
-    return refuse(Concat("The backfill cannot begin: the mirror (", FormatFence(*fence),
-                         ") has mutations that this store lacks. Perhaps an old copy of the store "
-                         "was restored. ",
-                         WaysOut(terms_, /*still_claims=*/false)),
-                  Event::Severity::kError);
-  }
   if (take.kind == TakeOver::Kind::kClaimed) io_->ReportFence(*fence);
   if (take.kind == TakeOver::Kind::kClaimed || writer_.look_only) {
     io_->ReportAdmitted();
@@ -120,6 +109,15 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
   return take;
 }
 
+void FenceAcquirer::NoteRival(const Fence& fence, bool diverged) {
+  UploadStatus& status = io_->status();
+  const bool own = fence.cluster == writer_.cluster;
+  if (!own || diverged) status.rival_lineage = fence.lineage;
+  if (fence.state == FenceState::kSealed) status.rival_lineage = fence.lineage + 1;
+  if (own && diverged && fence.lineage == writer_.lineage && fence.state == FenceState::kOpen)
+    status.found_ahead = kMaxSequence;
+}
+
 bool FenceAcquirer::IsLeased(const std::optional<Fence>& fence) const {
   if (!writer_.lease.has_value() || !fence.has_value()) return false;
   if (admitted_) return true;
@@ -127,7 +125,7 @@ bool FenceAcquirer::IsLeased(const std::optional<Fence>& fence) const {
   return fence->revision != writer_.lease->revision;
 }
 
-FenceAcquirer::OwnHistory FenceAcquirer::ReadOwnHistory(uint64_t sequence) {
+OwnHistory FenceAcquirer::ReadOwnHistory(uint64_t sequence) {
   const OutboxEnd end = io_->outbox_end();
   if (sequence == end.last) return {.chain = end.chain};
   std::vector<std::string> rows;
@@ -141,8 +139,11 @@ FenceAcquirer::OwnHistory FenceAcquirer::ReadOwnHistory(uint64_t sequence) {
 }
 
 bool FenceAcquirer::WouldReplaceLostChanges(const Fence& fence, const OwnHistory& own) const {
-  if (!writer_.look_only || fence.cluster != writer_.cluster || fence.lineage != writer_.lineage)
+  if (!writer_.backfill || fence.cluster != writer_.cluster || fence.lineage != writer_.lineage)
     return false;
+  // The copy that a backfill replaces ends before it.
+  if (!writer_.look_only)
+    return fence.last >= writer_.backfill->begins && writer_.backfill->replaces != fence.cluster;
   // The outbox has overflowed before its backfill had reached the store.
   if (fence.begins != writer_.outbox_begins && fence.last < writer_.outbox_begins) return false;
   return fence.last > io_->outbox_end().last || own.DiffersFrom(fence);

@@ -40,23 +40,14 @@ class FenceAcquirer {
   bool StillClaims() const { return writer_.claim.has_value() && !admitted_; }
 
  private:
-  // What the own outbox says about the history up to a sequence.
-  struct OwnHistory {
-    std::optional<uint64_t> chain;  // there, if it is known
-    bool within_row = false;        // no row ends there
-
-    // Rows are mirrored whole, so a mirror that ends within one has another history.
-    bool DiffersFrom(const Fence& fence) const {
-      return within_row || chain.value_or(fence.chain) != fence.chain;
-    }
-  };
-
   // Returns the fence to write now, or nothing if the uploader has stopped or prepares first.
   std::optional<TakeOver> Decide(const std::optional<Fence>& fence);
+  // Sets `rival_lineage` and `found_ahead` of the status after a refusal.
+  void NoteRival(const Fence& fence, bool diverged);
   // Returns whether another master may have a lease on this fence.
   bool IsLeased(const std::optional<Fence>& fence) const;
   OwnHistory ReadOwnHistory(uint64_t sequence);
-  // Returns whether an automatic backfill would replace changes that this cluster has lost.
+  // Returns whether the backfill would replace changes that this cluster has lost.
   bool WouldReplaceLostChanges(const Fence& fence, const OwnHistory& own) const;
   void OnPrepared(const Keeper::Prepared& prepared);
   std::optional<AcquiredFence> Acquired(Micros confirmed_at);

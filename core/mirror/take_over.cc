@@ -43,19 +43,23 @@ TakeOver Supersede(const Fence& fence) {
 }
 
 // Checks that the mirror's history is the beginning of this store's history.
-std::optional<TakeOver> CheckPrefix(const Fence& fence, OutboxEnd end,
-                                    std::optional<uint64_t> own_chain) {
+std::optional<TakeOver> CheckPrefix(const Fence& fence, OutboxEnd end, const OwnHistory& own) {
   if (fence.last > end.last) {
     return Refuse(Concat("The mirror and this store have diverged: the mirror ", Named(fence),
                          " has mutations up to ", fence.last, ", this store only up to ", end.last,
                          ". Perhaps an old copy of the store was restored."));
   }
-  if (!own_chain.has_value()) {
-    return Refuse(Concat("The mirror ", Named(fence), " ends at sequence ", fence.last,
-                         ", but the outbox of this store does not go on from there up to ",
-                         end.last, "."));
+  if (!own.chain.has_value() && !own.within_row) {
+    TakeOver behind =
+        Refuse(Concat("The mirror ", Named(fence), " ends at sequence ", fence.last,
+                      ", but the outbox of this store does not go on from there up to ", end.last,
+                      ". It has lost its newest changes, or is an older copy. The masters have "
+                      "them, so do not recover from it. Run 'nameraft mirror rebuild', or end it "
+                      "with 'nameraft mirror disable'."));
+    behind.advised = true;
+    return behind;
   }
-  if (*own_chain != fence.chain) {
+  if (own.DiffersFrom(fence)) {
     return Refuse(Concat("The mirror and this store have diverged: up to sequence ", fence.last,
                          " the mirror ", Named(fence), " has other mutations than this store."));
   }
@@ -107,17 +111,17 @@ bool HasBegun(const Writer& writer, const Fence& fence) {
 }
 
 TakeOver Create(const Terms& terms, const Writer& writer, OutboxEnd end, bool still_claims) {
-  if (writer.backfill.has_value()) {
+  if (writer.backfill.has_value() && !writer.needs_fence) {
     return BeginCopy(writer, TakeOver::Kind::kCreate, Fence());
   }
-  if (writer.claim.has_value() || end.last > 0) {
+  if (writer.claim.has_value() || writer.needs_fence || end.last > 0) {
     return Refuse(Concat(
         "The mirror is gone: ", terms.store, " has no fence, although ",
         writer.claim.has_value() ? "this store was recovered from it up to sequence "
                                  : "this store has been mirrored up to now, sequence ",
         writer.claim.has_value() ? writer.claim->last : end.last,
-        ". It was deleted, or the configuration names ", terms.elsewhere, ". Restore ",
-        terms.contents,
+        ". It was deleted or is not mounted, or the configuration names ", terms.elsewhere,
+        ". Restore ", terms.contents,
         still_claims ? Concat(". Until then this cluster stays readable, but takes no writes. To "
                               "write without a mirror, start a new, empty cluster with ",
                               terms.off, ".")
@@ -130,10 +134,10 @@ TakeOver Create(const Terms& terms, const Writer& writer, OutboxEnd end, bool st
 }
 
 TakeOver CheckSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
-                     std::optional<uint64_t> own_chain) {
+                     const OwnHistory& own) {
   if (!writer.claim.has_value()) {
-    const bool own = fence.cluster == writer.cluster;
-    return Refuse(Concat("The mirror ", Named(fence), own ? ", this cluster's own," : "",
+    const bool is_own = fence.cluster == writer.cluster;
+    return Refuse(Concat("The mirror ", Named(fence), is_own ? ", this cluster's own," : "",
                          " has been sealed for a recovery, so nothing can be added to it."));
   }
   const Recovered& claim = *writer.claim;
@@ -146,15 +150,14 @@ TakeOver CheckSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
   }
   // Without a mirror of its own a store has no outbox to compare.
   if (!writer.claim_only) {
-    if (auto diverged = CheckPrefix(fence, end, own_chain)) return *std::move(diverged);
+    if (auto diverged = CheckPrefix(fence, end, own)) return *std::move(diverged);
   }
   return Take(writer, fence);
 }
 
-TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end,
-               std::optional<uint64_t> own_chain) {
+TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end, const OwnHistory& own) {
   if (fence.state == FenceState::kSealed) {
-    return CheckSealed(writer, ContinuedCopy(writer, fence), end, own_chain);
+    return CheckSealed(writer, ContinuedCopy(writer, fence), end, own);
   }
   if (fence.cluster != writer.cluster) {
     if (writer.claim.has_value() && fence.lineage > writer.claim->lineage) {
@@ -173,7 +176,7 @@ TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end,
     return Supersede(fence);
   }
   if (writer.claim_only) return {.kind = TakeOver::Kind::kClaimed};
-  if (auto diverged = CheckPrefix(fence, end, own_chain)) return *std::move(diverged);
+  if (auto diverged = CheckPrefix(fence, end, own)) return *std::move(diverged);
   return Take(writer, fence);
 }
 
@@ -210,14 +213,14 @@ std::string WaysOut(const Terms& terms, bool still_claims) {
 }
 
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
-                    OutboxEnd end, std::optional<uint64_t> own_chain, bool still_claims) {
+                    OutboxEnd end, const OwnHistory& own, bool still_claims) {
   if (writer.claim.has_value()) CHECK_EQ(writer.lineage, writer.claim->lineage + 1);
   if (!fence.has_value()) return Create(terms, writer, end, still_claims);
   if (writer.backfill.has_value() && !HasBegun(writer, *fence)) {
     return CheckBackfill(terms, writer, *fence);
   }
-  TakeOver take = Check(writer, *fence, end, own_chain);
-  if (take.kind == TakeOver::Kind::kRefused)
+  TakeOver take = Check(writer, *fence, end, own);
+  if (take.kind == TakeOver::Kind::kRefused && !take.advised)
     take.problem += Concat(" ", WaysOut(terms, still_claims));
   return take;
 }

@@ -10,6 +10,17 @@
 
 namespace jfs::mirror {
 
+// What the own outbox says about the history up to a sequence.
+struct OwnHistory {
+  std::optional<uint64_t> chain;  // there, if it is known
+  bool within_row = false;        // no row ends there
+
+  // Rows are mirrored whole, so a mirror that ends within one has another history.
+  bool DiffersFrom(const Fence& fence) const {
+    return within_row || chain.value_or(fence.chain) != fence.chain;
+  }
+};
+
 // What a writer must do about the fence that it has read.
 struct TakeOver {
   enum class Kind : uint8_t {
@@ -23,14 +34,15 @@ struct TakeOver {
   Fence after;
   // `after` begins a new copy, whose tables may not be there yet.
   bool begins_copy = false;
-  std::string problem;  // a sentence, and what to do
+  std::string problem;   // a sentence, and what to do
+  bool advised = false;  // `problem` has its own advice in place of WaysOut
 };
 
 // Decides what the writer must do. `fence`: unset if there is no such row. `end`: the end of the
-// own outbox. `own_chain`: the chain of the own outbox at the end of the copy that the writer goes
-// on with, or unset if it is not known. `still_claims`: see WaysOut.
+// own outbox. `own`: the own history at the end of the copy that the writer goes
+// on with. `still_claims`: see WaysOut.
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
-                    OutboxEnd end, std::optional<uint64_t> own_chain, bool still_claims);
+                    OutboxEnd end, const OwnHistory& own, bool still_claims);
 
 // Returns the copy that the writer would go on with. For a claim, it is the one that was loaded.
 Fence ContinuedCopy(const Writer& writer, const Fence& fence);

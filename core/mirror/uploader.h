@@ -123,6 +123,9 @@ struct Writer {
   bool look_only = false;
   // With `look_only`: BackfillPlan::begins of the copy for which the outbox was kept, or 0.
   uint64_t outbox_begins = 0;
+  // With `look_only`: the mirror was kept at another place, so an empty store here is refused. It
+  // may be a mount point without its share.
+  bool needs_fence = false;
   // Set: the journal is the log of the cluster. Such a writer takes the fence at most once.
   std::optional<LeaseBid> lease;
   bool secured = false;  // see SlotInfo
@@ -170,8 +173,10 @@ struct UploadStatus {
   std::optional<Micros> renewed_at;
   Micros last_success = Micros(0);
   // The sequence of this cluster's fence, if the state had less when it was read, or
-  // kMaxSequence if it has a later term; else 0. Either this leader is deposed, or rolled back.
+  // kMaxSequence if it has a later term or another history; else 0. Either this leader is deposed,
+  // or rolled back.
   uint64_t found_ahead = 0;
+  bool fence_read = false;  // the store has answered, so the two histories have been compared
   // Not 0: this writer was refused, because the mirror is sealed, belongs to another cluster, or
   // has changes of this one that the state lacks. It is the lineage that has the mirror, or will.
   uint64_t rival_lineage = 0;

@@ -296,6 +296,8 @@ absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Wr
   writer.look_only = true;
   const ns::MirrorRecord& record = context.state->mirror().record;
   writer.outbox_begins = record.begins;
+  const uint64_t kept_at = context.state->authority().kept.place;
+  writer.needs_fence = !record.foreign && kept_at != 0 && kept_at != place_;
   JFS_RETURN_IF_ERROR(Upload(context, writer, {record.last, record.chain}, calls, out));
   if (!admitted_) return absl::OkStatus();
   const Micros due =

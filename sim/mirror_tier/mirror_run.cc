@@ -177,6 +177,10 @@ class MirrorRun {
       const auto same = [](const auto& a, const auto& b) { return a.bytes == b.bytes; };
       const auto differs = std::ranges::mismatch(own, owner->history().entries(), same).in1;
       if (static_cast<size_t>(differs - own.begin()) >= mirrored) return;
+      // The copy was taken during a backfill that the mirror has left behind.
+      if (writer.lineage == fence_->lineage && history.last() < fence_->last &&
+          history.last() + 1 != fence_->begins && dice->Percent(30))
+        writer.backfill = {history.BeginBackfill(), ""};
     } else if (dice->Percent(50)) {
       writer.backfill = {history.BeginBackfill(), "nobody"};
     }

@@ -266,3 +266,28 @@ def test_an_older_copy_is_restored_under_the_leader(check, work, cluster):
     wait_for("the leader to notice", lambda: "the mirror is corrupt" in (cluster.directory / "log/master-1.log").read_text(), 120)
     cluster.wait_for_synced(120)
     check.succeeds("mirror and state agree", show(cluster.jfs("-metaVerify")))
+
+
+def test_no_backfill_replaces_a_mirror_that_the_leader_has_not_seen(check, cluster):
+    cluster.start("namespace.mirror.outbox-bytes=1048576", masters=1, flags=["--mirror-dir"], groups=None)
+    position = synced_position(cluster)
+    cluster("stop")
+    mirror, away = cluster.directory / "mirror", cluster.directory / "away"
+    mirror.rename(away)
+    cluster("start")
+    result = cluster.jfs("-metaBackfill")
+    check.that("the command refuses", result.returncode == 1 and "has not reached the mirror" in result.text, result)
+    # An empty mount point.
+    mirror.mkdir()
+    for batch in range(100):
+        cluster.fs("-mkdir", *(f"/{batch}-{number}{'x' * 200}" for number in range(500))).must()
+        if cluster.leader()["mirror"] == "stale":
+            break
+    wait_for("the leader to refuse", lambda: "mirror=stale" in (text := explained(cluster)) and "is not mounted" in text)
+    check.that("and it writes nothing there", not objects(cluster, "log") and cluster.leader()["mirrored"] == position)
+    cluster("stop")
+    shutil.rmtree(mirror)
+    away.rename(mirror)
+    cluster("start")
+    cluster.wait_for_synced(120)
+    check.succeeds("the real one gets the backfill", cluster.jfs("-metaVerify"))

@@ -68,8 +68,7 @@ TEST_F(FenceAcquirerTest, AClaimWhoseResponseIsLostIsFoundByTheNextRead) {
   ASSERT_EQ(NextStep(), "PutRow");
   acquirer.OnWritten({Ledger::Result::Kind::kUnknown}, EndCall().sent_at);
   EXPECT_TRUE(acquirer.StillClaims());
-  acquirer.OnRead(CheckFence(kTablestoreTerms, writer, sealed, end_, std::nullopt, true).after,
-                  now_);
+  acquirer.OnRead(CheckFence(kTablestoreTerms, writer, sealed, end_, {}, true).after, now_);
   EXPECT_EQ(NextStep(), "");
   EXPECT_TRUE(out_.admitted);
   EXPECT_FALSE(acquirer.StillClaims());

@@ -166,7 +166,7 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
     SCOPED_TRACE(c.name);
     const bool claims = c.writer.claim.has_value();
     const TakeOver take =
-        CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, c.own_chain, claims);
+        CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, {c.own_chain}, claims);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
     // Every refusal also says what to do. A cluster in recovery is refused 'nameraft mirror
@@ -179,7 +179,7 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
     EXPECT_EQ(says(take, "stays readable"), refused && claims) << take.problem;
     EXPECT_EQ(says(take, "a new, empty"), refused && claims) << take.problem;
     const TakeOver later =
-        CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, c.own_chain, false);
+        CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, {c.own_chain}, false);
     EXPECT_EQ(static_cast<int>(later.kind), static_cast<int>(c.kind)) << later.problem;
     EXPECT_EQ(says(later, "mirror disable"), refused) << later.problem;
     EXPECT_FALSE(says(later, "stays readable")) << later.problem;
@@ -200,8 +200,7 @@ TEST(TakeOver, ANewMirrorIsEmpty) {
   want.cluster = "ours";
   want.term = 6;
   const Writer writer{.cluster = "ours", .lineage = 1, .term = 6};
-  EXPECT_EQ(CheckFence(kTablestoreTerms, writer, std::nullopt, {}, std::nullopt, false).after,
-            want);
+  EXPECT_EQ(CheckFence(kTablestoreTerms, writer, std::nullopt, {}, {}, false).after, want);
 }
 
 // ---- Backfill ----
@@ -214,8 +213,7 @@ Writer Filling(std::string replaces = "") {
 
 TEST(TakeOver, ABackfillBeginsACopyBesideTheOldOne) {
   const Fence before = Open();
-  const TakeOver take =
-      CheckFence(kTablestoreTerms, Filling(), before, {.last = 125}, std::nullopt, false);
+  const TakeOver take = CheckFence(kTablestoreTerms, Filling(), before, {.last = 125}, {}, false);
   ASSERT_EQ(take.kind, Kind::kChange) << take.problem;
   EXPECT_TRUE(take.begins_copy);
   EXPECT_EQ(take.after.revision, before.revision + 1);
@@ -232,13 +230,12 @@ TEST(TakeOver, ABackfillBeginsACopyBesideTheOldOne) {
   // Another leader goes on with it. Another backfill begins again, and keeps the complete copy.
   Writer next = Filling();
   ++next.term;
-  const TakeOver on = CheckFence(kTablestoreTerms, next, take.after, {.last = 125}, 0, false);
+  const TakeOver on = CheckFence(kTablestoreTerms, next, take.after, {.last = 125}, {0}, false);
   EXPECT_EQ(on.kind, Kind::kChange);
   EXPECT_FALSE(on.begins_copy);
   EXPECT_EQ(on.after.copy, take.after.copy);
   next.backfill->begins = 200;
-  const TakeOver again =
-      CheckFence(kTablestoreTerms, next, take.after, {.last = 205}, std::nullopt, false);
+  const TakeOver again = CheckFence(kTablestoreTerms, next, take.after, {.last = 205}, {}, false);
   EXPECT_TRUE(again.begins_copy);
   EXPECT_EQ(again.after.copy, take.after.revision + 1);
   EXPECT_EQ(again.after.filling->before, take.after.filling->before);
@@ -263,7 +260,7 @@ TEST(TakeOver, ABackfillReplacesOnlyWhatItMay) {
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
     const TakeOver take =
-        CheckFence(kTablestoreTerms, Filling(c.replaces), c.fence, {.last = 125}, 0, false);
+        CheckFence(kTablestoreTerms, Filling(c.replaces), c.fence, {.last = 125}, {0}, false);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
     const bool taken = c.kind == Kind::kChange || c.kind == Kind::kCreate;

@@ -389,6 +389,11 @@ MirrorFields DescribeMirror(const MirrorFacts& facts) {
   }
   if (HasStopped(facts)) out.emplace_back("mirror_stopped", "1");
   const bool stale = facts.mirror.outbox.record.state == MirrorState::kStale;
+  const bool kept = stale || facts.mirror.outbox.record.state == MirrorState::kOn;
+  const auto& upload = facts.mirror.upload;
+  if (facts.leads && kept &&
+      (!upload || (upload->phase == UploadPhase::kPreparing && !upload->fence_read)))
+    out.emplace_back("mirror_unseen", "1");
   const bool fails = facts.mirror.upload.has_value() && !facts.mirror.upload->problem.empty();
   if (facts.wait && (stale || fails || facts.mirror.refuses_writes || HasStopped(facts)))
     out.emplace_back("mirror_blocks_writes", "1");
