@@ -28,6 +28,8 @@ struct WriteOperation {
   uint64_t size_hint = 0;  // how large the block may become
   size_t targets = 0;      // servers downstream
   bool forwarded = false;  // the packets come from another server
+  // Of a transfer: the id of the server that it is meant for. Empty if its source does not say.
+  std::string target_id = {};
 
   // Returns whether the client may send its packets to each server of the pipeline by itself, as
   // HBase does. Nothing in its request tells that from a pipeline of one server.

@@ -20,11 +20,12 @@ using testing::HasSubstr;
 using transfer::TransferStatus;
 using transfer::WriteStage;
 
-transfer::Target TargetAt(uint16_t port) {
+transfer::Target TargetOf(const TestServer& server) {
+  const uint16_t port = server.data_port();
   ::hadoop::hdfs::DatanodeInfoProto info;
   info.mutable_id()->set_ipaddr("127.0.0.1");
   info.mutable_id()->set_hostname("localhost");
-  info.mutable_id()->set_datanodeuuid("second");
+  info.mutable_id()->set_datanodeuuid(server.id());
   info.mutable_id()->set_xferport(port);
   info.mutable_id()->set_infoport(0);
   info.mutable_id()->set_ipcport(0);
@@ -39,7 +40,7 @@ class PipelineTest : public testing::Test {
   }
   transfer::WriteBlock Request(const ClientBlock& block, WriteStage stage) {
     transfer::WriteBlock request = WriteRequest(block, stage);
-    request.targets = {TargetAt(second_.data_port())};
+    request.targets = {TargetOf(second_)};
     return request;
   }
   // Sends bytes, and returns the replies of both servers.
@@ -95,7 +96,7 @@ TEST_F(PipelineTest, ThreeServersWriteABlock) {
   const std::string data = RandomBytes(1500, 5);
   ClientBlock block = first_.NewBlock();
   transfer::WriteBlock request = Request(block, WriteStage::kCreate);
-  request.targets.push_back(TargetAt(third.data_port()));
+  request.targets.push_back(TargetOf(third));
   BlockWriting writing(first_.data_port(), request);
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   const std::vector<TransferStatus> all(3, TransferStatus::kSuccess);
@@ -177,7 +178,7 @@ TEST_F(PipelineTest, AThirdServerThatRefusesIsNamed) {
   third.config().node.reserve_bytes = uint64_t{1} << 60;
   ASSERT_EQ(third.Serve(), absl::OkStatus());
   transfer::WriteBlock request = Request(first_.NewBlock(), WriteStage::kCreate);
-  request.targets.push_back(TargetAt(third.data_port()));
+  request.targets.push_back(TargetOf(third));
   const auto answer = DataClient(first_.data_port()).Begin(request);
   ASSERT_TRUE(answer.ok()) << answer.status();
   EXPECT_EQ(answer->status, TransferStatus::kError);
@@ -189,7 +190,7 @@ TEST_F(PipelineTest, AThirdServerThatFailsIsNamed) {
   TestServer third(&first_);
   ASSERT_EQ(third.Serve(), absl::OkStatus());
   transfer::WriteBlock request = Request(first_.NewBlock(), WriteStage::kCreate);
-  request.targets.push_back(TargetAt(third.data_port()));
+  request.targets.push_back(TargetOf(third));
   BlockWriting writing(first_.data_port(), request);
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("some"), absl::OkStatus());

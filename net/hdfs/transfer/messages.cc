@@ -64,6 +64,7 @@ void AppendWrite(const WriteBlock& write, std::string* out) {
       static_cast<ChecksumTypeProto>(write.checksum.type));
   message.mutable_requestedchecksum()->set_bytesperchecksum(write.checksum.chunk_bytes);
   FillHints(write.caching, message.mutable_cachingstrategy());
+  if (!write.target_id.empty()) message.set_storageid(write.target_id);
   if (write.start > 0) {
     message.set_firstoffset(write.start);
     message.set_blockcrc32c(write.crc32c);

@@ -77,6 +77,7 @@ absl::StatusOr<bool> TakeWrite(std::string_view* in, Operation* operation) {
   write.caching = HintsOf(message.cachingstrategy());
   write.start = message.firstoffset();
   write.crc32c = write.start > 0 ? message.blockcrc32c() : 0;
+  if (write.stage == WriteStage::kTransferOpen) write.target_id = message.storageid();
   return true;
 }
 
@@ -149,6 +150,11 @@ absl::StatusOr<bool> TakeRequest(Op op, std::string_view* in, Operation* operati
 }
 
 }  // namespace
+
+std::string IdOf(const Target& target) {
+  ::hadoop::hdfs::DatanodeInfoProto info;
+  return info.ParseFromString(target.info) ? info.id().datanodeuuid() : "";
+}
 
 absl::StatusOr<bool> TakeOperation(std::string_view* in, Operation* operation) {
   constexpr size_t kVersionBytes = 2;

@@ -49,6 +49,9 @@ struct Target {
   friend bool operator==(const Target&, const Target&) = default;
 };
 
+// Returns the id of the server, as the client knows it.
+std::string IdOf(const Target& target);
+
 // In all operations, `token` is the identifier of the block token. A master gives it out with the
 // locations of the block, and clients pass it on unchanged. It is empty if there is none.
 // The token has a `password` only in a cluster with Kerberos.
@@ -71,6 +74,7 @@ struct WriteBlock {
   CachingHints caching;
   uint64_t start = 0;  // these two are as in blocks::WriteRequest
   uint32_t crc32c = 0;
+  std::string target_id = {};  // as in blocks::WriteOperation; it travels as the storage id
   friend bool operator==(const WriteBlock&, const WriteBlock&) = default;
 };
 

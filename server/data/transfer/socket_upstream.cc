@@ -130,6 +130,7 @@ absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
     next.stage = transfer::WriteStage::kTransferOpen;
     next.start = request.start;
     next.crc32c = request.crc32c;
+    next.target_id = IdOf(target);
   }
   const absl::StatusOr<transfer::Answer> answer = connection->Begin(next);
   // The target is not at fault if this server ends.

@@ -41,7 +41,8 @@ blocks::WriteOperation OperationOf(const transfer::WriteBlock& request,
           .sums = request.checksum,
           .size_hint = request.size_hint,
           .targets = request.targets.size(),
-          .forwarded = request.forwarded};
+          .forwarded = request.forwarded,
+          .target_id = request.target_id};
 }
 
 }  // namespace
