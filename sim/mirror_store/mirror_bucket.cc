@@ -96,6 +96,7 @@ const mirror::Fence* MirrorBucket::ChooseRetained(uint64_t draw) const {
 
 void MirrorBucket::Record(const std::string& name, const std::string* body, bool late) {
   if (body == nullptr) {
+    if (room_.has_value() && objects_.contains(name)) *room_ += objects_.at(name).body.size();
     if (objects_.erase(name) == 0 || name.starts_with(mirror::kProbeFolder)) return;
     deleted_.insert(name);
     probes_->Hit(name.starts_with(mirror::kSlotFolder) ? Probe::kSlotsSwept : Probe::kTablesSwept);
@@ -123,6 +124,9 @@ void MirrorBucket::Create(const ObjectRequest& request, bool late, Done done) {
           return std::move(done)(
               {.kind = ObjectOutcome::Kind::kExists, .problem = request.name + " exists"});
         const std::string body(request.body.view());
+        if (body.size() > room_.value_or(UINT64_MAX))
+          return std::move(done)({.problem = "the bucket is full", .full = true});
+        if (room_.has_value()) *room_ -= body.size();
         Record(request.name, &body, late);
         std::move(done)({.kind = ObjectOutcome::Kind::kDone});
       });

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -62,6 +63,8 @@ class MirrorBucket {
   const mirror::Fence* ChooseRetained(uint64_t draw) const;
   std::map<std::string, Object>& objects() { return objects_; }
   void set_condition(Condition condition) { condition_ = condition; }
+  // A full bucket has room only for what is deleted from then on. REQUIRES: it has no real store.
+  void SetFull(bool full) { room_ = full ? std::optional<uint64_t>(0) : std::nullopt; }
   void StepClock(Duration forward) { clock_ahead_ += forward; }
 
  private:
@@ -80,6 +83,7 @@ class MirrorBucket {
   Condition condition_ = Condition::kHonored;
   Duration clock_ahead_ = 0;
   bool is_directory_ = false;
+  std::optional<uint64_t> room_;     // in bytes; unset: no limit
   std::set<std::string> sent_late_;  // to the real store
   std::unique_ptr<RealMirrorStore> real_;
 };

@@ -136,7 +136,8 @@ std::vector<Procedure> ListProcedures(const Situation& situation) {
           {"release the holds", raft, &ReleaseHolds},
           {"restart in a loop", raft, &RestartOften},
           {"start empty masters", raft, &StartEmptyMasters},
-          {"go back amid rewrites", bucket, &GoBackAmidRewrites}};
+          {"go back amid rewrites", bucket, &GoBackAmidRewrites},
+          {"fill the mirror's store", bucket && plain_store, &FillMirrorStore}};
 }
 
 uint64_t NumberOf(void (*perform)(Installation*)) {

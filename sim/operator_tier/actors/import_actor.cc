@@ -72,14 +72,19 @@ void ImportActor::Act(const Production& cluster, Dice* dice) {
   const std::string top = Concat("/imports/", ++turns_);
   cluster.site.world->Trace("cli", "imports " + top, Timeline::Kind::kCall);
   const bool keeps_owner = dice->Percent(70), copies = dice->Percent(30);
-  importer::ImportPlan plan({.destination = top,
-                             .keep_owner = keeps_owner,
-                             .block_size = 1 << 20,
-                             .user_name = SourceUser,
-                             .group_name = SourceUser,
-                             .copies_contents = copies,
-                             .bugs = cluster.site.options.bugs},
-                            dice->Between(1, 12), nullptr, std::make_unique<FiberMonitor>());
+  // Some imports get a Ctrl-C, after which every thread must end.
+  const Micros interrupted_at =
+      turns_ % 3 == 0 ? cluster.site.world->now() + dice->Between(0, 20 * kMillisecond) : kNever;
+  importer::ImportPlan plan(
+      {.destination = top,
+       .keep_owner = keeps_owner,
+       .block_size = 1 << 20,
+       .user_name = SourceUser,
+       .group_name = SourceUser,
+       .copies_contents = copies,
+       .interrupted = [&] { return cluster.site.world->now() >= interrupted_at; },
+       .bugs = cluster.site.options.bugs},
+      dice->Between(1, 12), nullptr, std::make_unique<FiberMonitor>());
   const Micros began = cluster.site.world->now();
   bool complete = true;
   Signal ended;
@@ -109,7 +114,7 @@ void ImportActor::Act(const Production& cluster, Dice* dice) {
   plan.WalkEnded();
   ended.Await(kNever, [&] { return senders == 0; });
   if (!complete && !cluster.faults.Excuses(began)) Violate("import", "it fails without a fault");
-  if (complete) Compare(cluster, source, keeps_owner);
+  if (complete && !plan.Stopped()) Compare(cluster, source, keeps_owner);
   cluster.Require(ns::Delete{top, /*recursive=*/true});
 }
 

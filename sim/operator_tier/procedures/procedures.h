@@ -19,6 +19,7 @@ void MoveStore(Installation* in);
 void BuyTime(Installation* in);
 void Finalize(Installation* in);
 void OverflowOutbox(Installation* in);
+void FillMirrorStore(Installation* in);
 void LoseJournalReplicas(Installation* in);
 void ReleaseHolds(Installation* in);
 void RestartOften(Installation* in);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "core/mirror/bucket/layout.h"
 #include "sim/operator_tier/procedures/procedures.h"
 #include "sim/oracle/violation.h"
 
@@ -162,6 +163,33 @@ void OverflowOutbox(Installation* in) {
   }
   in->cluster->SetMirrorLink(true);
   in->book.AwaitSynced(in->cluster);
+}
+
+// Garbage is deleted only after the mirror has recorded that, for which the reserve makes room.
+void FillMirrorStore(Installation* in) {
+  MirrorBucket* const bucket = in->mirror->service.bucket();
+  const auto has_piece = [bucket](int piece) {
+    return bucket->objects().contains(Concat(mirror::kReserveFolder, piece));
+  };
+  const auto is_synced = [in] { return in->cluster->AwaitLeader().node().mirror_status().synced; };
+  in->mirror->config.reserves_space = true;
+  Restart(in);
+  in->faults.Await("the reserve", [&] { return has_piece(0) && has_piece(1); });
+  in->faults.AwaitCalm();
+  FileClient writer(&in->rack->site(), "filler");
+  const std::string path = Concat("/filler-", in->world->now().value);
+  in->production().Put(&writer, path, path);
+  in->production().Require(ns::Delete{path});
+  in->book.AwaitSynced(in->cluster);
+
+  bucket->SetFull(true);
+  in->production().Require(ns::Mkdirs{path});
+  Sleep(Runbook::kRetention / 2);
+  if (!has_piece(0))
+    Violate("mirror", "the reserve is given up before any garbage can have expired");
+  Sleep(2 * Runbook::kRetention);
+  in->faults.Await("a full store to take the journal again", is_synced);
+  bucket->SetFull(false);
 }
 
 // Their disks are only a cache of the journal. They are emptied, or old copies are put back.
