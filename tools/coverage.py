@@ -26,8 +26,9 @@ FLOORS = ROOT / "sim/testdata/coverage.txt"
 BAZEL = shlex.split(os.environ.get("BAZEL", "bazel"))
 PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cli:jindo_main"
 
-# Each tier's arguments, and its seeds in the fixed sample, which takes 23 minutes of CPU time.
+# Each tier's arguments, and its seeds in the fixed sample, which takes 39 minutes of CPU time.
 TIERS = {
+    "operator": (["--tier", "operator"], 1_000),
     "cluster": ([], 110),
     "ots": (["--backend", "ots"], 30),
     "raft": (["raft"], 20_000),
@@ -39,7 +40,6 @@ TIERS = {
     "directory": (["--tier", "directory"], 5_000),
     "migration": (["--tier", "migration"], 500),
     "slots": (["--tier", "slots"], 1_500),
-    "operator": (["--tier", "operator"], 500),
 }
 # Fuzz targets cover these: functions with such a name, and files that only decode.
 DECODER = re.compile(r"Decode|Parse|FromWire|Unpack|IsKnownCode|mirror::RowReader::|ots::.*(Take\w+\(|Reader::)|codec(_\w+)?\.(cc|h)$")
