@@ -138,7 +138,7 @@ class OneFile : public client::CallChannel {
     client::DataServerInfo info;
     info.mutable_id()->set_ipaddr("127.0.0.1");
     info.mutable_id()->set_hostname("box");
-    info.mutable_id()->set_datanodeuuid(Concat(reinterpret_cast<uintptr_t>(server)));
+    info.mutable_id()->set_datanodeuuid(server->id());
     info.mutable_id()->set_xferport(server->data_port());
     info.mutable_id()->set_infoport(0);
     info.mutable_id()->set_ipcport(server->ipc_port());

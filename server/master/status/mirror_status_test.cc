@@ -103,7 +103,8 @@ TEST(MirrorStatus, StaleAndUndecided) {
   MirrorFacts facts = Lagging();
   facts.mirror.outbox.record.state = ns::MirrorState::kStale;
   facts.mirror.upload.reset();
-  EXPECT_EQ(Line(facts), "_synced=0 mirror=stale mirrored=2:90 mirror_lag=30 outbox_bytes=4096");
+  EXPECT_EQ(Line(facts),
+            "_synced=0 mirror=stale mirrored=2:90 mirror_lag=30 outbox_bytes=4096 mirror_unseen=1");
   EXPECT_THAT(ExplainMirror(facts), HasSubstr("stale, at sequence 90"));
 
   MirrorFacts fresh;
