@@ -310,17 +310,13 @@ class Checker {
     }
   }
 
-  // Checks that the outbox has everything that the mirror does not have yet.
+  // Checks that the outbox has everything that the mirror does not have yet. It may exceed its cap,
+  // which an operator can lower at any time.
   void CheckOutbox() {
     if (!rows_.mirror.recording() || !rows_.counters) return;
     if (rows_.mirror.last != rows_.counters->sequence) {
       findings_.Add("the outbox ends at sequence ", rows_.mirror.last, ", the state has ",
                     rows_.counters->sequence);
-    }
-    // A log cannot be given up, so its outbox has no cap.
-    if (rows_.outbox_bytes > rows_.mirror.cap_bytes && !rows_.mirror.whole) {
-      findings_.Add("the outbox takes ", rows_.outbox_bytes, " bytes, its cap is ",
-                    rows_.mirror.cap_bytes);
     }
     if (!rows_.outbox_end) {
       if (rows_.mirror.mirrored != rows_.mirror.last)

@@ -337,7 +337,6 @@ class RowReader {
                       ", which is not mirrored");
       }
     }
-    rows_.outbox_bytes += key.size() + value.size();
     // These are from before a backfill, and are removed little by little.
     if (last < rows_.mirror.begins) return true;
     if (rows_.outbox_end &&

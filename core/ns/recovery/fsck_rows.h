@@ -114,7 +114,7 @@ struct Rows {
   RecoveryRecord recovery;
   bool incomplete = false;  // rows of the tree are still being loaded
   std::optional<uint64_t> outbox_begin, outbox_end;
-  uint64_t outbox_chain = 0, outbox_bytes = 0;
+  uint64_t outbox_chain = 0;
   uint64_t hash = 0, stored_hash = 0;
   uint64_t highest_block = 0, highest_stamp = 0;
   uint64_t retry_bytes = 0, last_retry_time = 0;

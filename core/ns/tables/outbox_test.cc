@@ -119,6 +119,14 @@ TEST(OutboxTest, OverTheCapTheMirrorIsStaleForGood) {
   EXPECT_EQ(world.Findings(), "");
 }
 
+TEST(OutboxTest, ACapBelowTheBacklogIsNoCorruption) {
+  TestWorld world(SetMirror{.on = true, .outbox_bytes = 20'000});
+  world.Make("/d/");
+  world.Run(SetMirror{.on = true, .outbox_bytes = 1});
+  ASSERT_GT(world.ns().mirror().outbox_bytes, 1u);
+  EXPECT_EQ(world.Findings(), "");
+}
+
 // An entry removes a fixed number of rows, but can add one of any size. So rows that the mirror has
 // can fill the outbox when entries are large.
 TEST(OutboxTest, RowsThatTheMirrorHasDoNotCountAgainstTheCap) {
