@@ -141,13 +141,15 @@ class WriteSetup {
   // A writer connects to an address. If this server has taken that from another one since, no block
   // recovery would ask it for the replica.
   absl::Status CheckIsMeant(const std::string& server) const {
-    const bool meant = request_.stage == WriteStage::kTransfer
-                           ? operation_.target_id.empty() || operation_.target_id == server
-                           : !known_.has_value() ||
-                                 context_.replicas->KnowsHistory(request_.generation_stamp) ||
-                                 std::ranges::count(ns::ServersIn(known_->writers), server) > 0;
-    if (meant) return absl::OkStatus();
+    if (IsMeant(server)) return absl::OkStatus();
     return absl::FailedPreconditionError("this data server is not in the pipeline of the block");
+  }
+
+  bool IsMeant(const std::string& server) const {
+    if (request_.stage == WriteStage::kTransfer)
+      return operation_.target_id.empty() || operation_.target_id == server;
+    return !known_.has_value() || context_.replicas->KnowsHistory(request_.generation_stamp) ||
+           std::ranges::count(ns::ServersIn(known_->writers), server) > 0;
   }
 
   // An append after a truncation puts other bytes in the place of earlier ones. The object with

@@ -39,8 +39,8 @@ struct TakeOver {
 };
 
 // Decides what the writer must do. `fence`: unset if there is no such row. `end`: the end of the
-// own outbox. `own`: the own history at the end of the copy that the writer goes
-// on with. `still_claims`: see WaysOut.
+// own outbox. `own`: the own history at the end of the copy that the writer goes on with.
+// `still_claims`: see WaysOut.
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
                     OutboxEnd end, const OwnHistory& own, bool still_claims);
 
