@@ -245,6 +245,13 @@ void StagingDisk::CutPower() {
   }
 }
 
+absl::StatusOr<bool> StagingDisk::Attach() {
+  if (world_->now() < remount_at_) return false;
+  remount_at_ = kNever;
+  on_fault_(0);
+  return true;
+}
+
 void StagingDisk::Empty() {
   folders_.clear();
   names_.clear();

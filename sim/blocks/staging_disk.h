@@ -34,6 +34,7 @@ class StagingDisk final : public blocks::Disk {
       std::function<void()> before_call = [] {}, std::string path = "/staging");
 
   const std::string& path() const override { return path_; }
+  absl::StatusOr<bool> Attach() override;
   absl::StatusOr<std::unique_ptr<blocks::File>> Open(const std::string& name, Mode mode) override;
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   absl::Status Rename(const std::string& from, const std::string& to, Mode mode) override;
@@ -59,7 +60,8 @@ class StagingDisk final : public blocks::Disk {
   void CutPower();
   void Empty();
   void FillUntil(Micros until) { full_until_ = until; }
-  void MakeReadOnlyUntil(Micros until) { read_only_until_ = until; }
+  // Then it is mounted again.
+  void MakeReadOnlyUntil(Micros until) { read_only_until_ = remount_at_ = until; }
   // Makes it the top of an ext4 volume, whose lost+found only root can use.
   void AddForeignLostAndFound() { foreign_folder_ = blocks::kLostAndFound; }
   // Flips a bit in the files of a replica, if there is one.
@@ -103,7 +105,7 @@ class StagingDisk final : public blocks::Disk {
     int last = 0;
   };
   std::shared_ptr<Descriptors> descriptors_ = std::make_shared<Descriptors>();
-  Micros full_until_, read_only_until_;
+  Micros full_until_, read_only_until_, remount_at_ = kNever;
 };
 
 }  // namespace jfs::sim

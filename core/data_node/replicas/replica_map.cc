@@ -457,9 +457,13 @@ void ReplicaMap::Claim::Remove(std::optional<uint64_t> final_bytes) {
 }
 
 absl::Status ReplicaMap::Claim::Quarantine(uint64_t final_bytes) {
-  JFS_ASSIGN_OR_RETURN(const std::string path, ReplicaFiles::Quarantine(entry_->disk, *header()));
+  const absl::StatusOr<std::string> path = ReplicaFiles::Quarantine(entry_->disk, *header());
+  // Its disk was replaced, or a scan after a mount has quarantined it. Waiting would block a drain.
+  const bool gone = absl::IsNotFound(path.status()) &&
+                    absl::IsNotFound(ReplicaFiles::Open(entry_->disk, id_).status());
+  if (!gone) JFS_RETURN_IF_ERROR(path.status());
   Clear(final_bytes);
-  map_->ReportQuarantine(id_, path);
+  if (!gone) map_->ReportQuarantine(id_, *path);
   return absl::OkStatus();
 }
 
