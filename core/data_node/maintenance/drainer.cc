@@ -32,6 +32,21 @@ absl::Status Obstacle(bool passes, const char* text) {
   return passes ? absl::UnavailableError(text) : absl::FailedPreconditionError(text);
 }
 
+// A later writer's replica has other bytes. It must not wait for a capture whose replicas are lost.
+absl::StatusOr<bool> MayHoldCapture(const Context& context, const OpenBlock& replica) {
+  ns::ListCaptures query;
+  do {
+    JFS_ASSIGN_OR_RETURN(const ns::Captures page, context.masters->Ask<ns::Captures>(query));
+    for (const ns::Capture& capture : page.captures) {
+      if (capture.block.id == replica.id &&
+          (capture.last_stamp == 0 || replica.generation_stamp <= capture.last_stamp))
+        return true;
+    }
+    query.from = page.next;
+  } while (!query.from.empty());
+  return false;
+}
+
 // For a block that was deleted, or recovered without this server. Its writer can no longer end it.
 void DropWriter(ReplicaMap* replicas, const OpenBlock& block) {
   for (const ReplicaMap::Listed& one : replicas->List()) {
@@ -307,10 +322,15 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
         DisposeOfReplica(context_, master_state, known, /*needs_room=*/false, &*claim));
   if (!claim->header().has_value()) return absl::OkStatus();
   if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
-      stamp >= known.block.generation_stamp)
-    return absl::UnavailableError(
-        "its bytes are being stored for a snapshot; if this lasts, see the log, or delete the "
-        "snapshot");
+      stamp >= known.block.generation_stamp) {
+    // Most captures are stored before it is worth asking.
+    JFS_ASSIGN_OR_RETURN(const bool captured,
+                         IsWithin(kPollsToFinish) ? true : MayHoldCapture(context_, listed));
+    if (captured)
+      return absl::UnavailableError(
+          "its bytes are being stored for a snapshot; if this lasts, see the log, or delete the "
+          "snapshot");
+  }
   if (!needed && master_state.Knows(stamp) && stamp > known.forced_stamp) {
     return master_state.MirrorLacks(stamp)
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
