@@ -29,6 +29,29 @@ std::optional<std::string> FindField(const Fields& fields, const char* name) {
   return std::nullopt;
 }
 
+// By Amazon's API reference: a customer's key goes with all contents, and the other kinds of
+// encryption and the storage class only with the request that begins an object.
+bool Obeys(const s3::Request& request, const s3::BucketPolicy& policy) {
+  using enum s3::BucketPolicy::Encryption;
+  const auto header = [&](const char* name) {
+    return FindField(request.headers, name).value_or("");
+  };
+  if (policy.requester_pays && header("x-amz-request-payer") != "requester") return false;
+  const bool begins = request.method == "POST"
+                          ? FindField(request.query, "uploads").has_value()
+                          : request.method == "PUT" && !FindField(request.query, "uploadId");
+  const bool has_contents = begins || request.method == "PUT" || request.query.empty();
+  if (policy.encryption == kCustomer && has_contents && request.method != "DELETE" &&
+      header("x-amz-server-side-encryption-customer-key") != policy.key)
+    return false;
+  if (!begins) return header("x-amz-server-side-encryption").empty();
+  if (policy.encryption == kS3 && header("x-amz-server-side-encryption") != "AES256") return false;
+  if (policy.encryption == kKms &&
+      header("x-amz-server-side-encryption-aws-kms-key-id") != policy.key)
+    return false;
+  return policy.storage_class.empty() || header("x-amz-storage-class") == policy.storage_class;
+}
+
 std::string EtagOf(const std::string& content) {
   return Concat("\"", absl::BytesToHexString(*Md5(content)), "\"");
 }
@@ -85,6 +108,7 @@ std::string Bucket::FormatModified(const char* format, const std::string& path) 
 
 s3::HttpAnswer Bucket::Serve(const s3::Request& request, WallMillis now) {
   now_ = now;
+  if (!Obeys(request, policy)) return Error(403, "AccessDenied");
   const bool announced = FindField(request.headers, "x-amz-checksum-algorithm") == "CRC32C";
   if (crc32c_mode == Crc32cMode::kRejects &&
       (announced || FindField(request.headers, s3::kCrc32cHeader))) {

@@ -10,6 +10,7 @@
 
 #include "core/base/time.h"
 #include "core/s3/http.h"
+#include "core/s3/place.h"
 #include "core/s3/request.h"
 
 namespace jfs::sim {
@@ -53,6 +54,8 @@ class Bucket {
   // Has the conditional create of Alibaba Cloud's OSS, as documented, instead of Amazon's.
   bool is_oss = false;
   Crc32cMode crc32c_mode;
+  // Requests that ignore it are denied.
+  s3::BucketPolicy policy;
   // Hears of each object that a request writes, or with null deletes.
   std::function<void(const std::string& path, const std::string* content)> on_change =
       [](const std::string&, const std::string*) {};

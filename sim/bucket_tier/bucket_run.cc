@@ -36,6 +36,11 @@ s3::Place DrawPlace(Dice* dice) {
       s3::IsAt(place, "file:///")) {
     Violate("bucket", "a store mistakes its place: " + address.uri);
   }
+  place.policy = {.encryption = static_cast<s3::BucketPolicy::Encryption>(dice->Between(0, 3)),
+                  .key = "key",
+                  .key_md5 = "md5",
+                  .storage_class = dice->Percent(50) ? "STANDARD_IA" : "",
+                  .requester_pays = dice->Percent(50)};
   return place;
 }
 
@@ -91,6 +96,7 @@ class BucketRun {
               [this] { CheckBucket(); }},
         servers_{Server{.threads = Threads(world)}, Server{.threads = Threads(world)}} {
     site_.fault_rate.denominator = std::min(site_.fault_rate.denominator, 20u);
+    site_.bucket.policy = place_.policy;
     for (Server& server : servers_) Start(&server);
     // What consoles and other programs leave there is none of the store's business.
     for (const char* const name : {"v/", "v//x", "v/Notes_1.txt"})

@@ -102,7 +102,11 @@ int DirectoryEnv::Begin(const char* call, const std::string& name) {
   world->Note(Hash64(name, fails));
   if (world->tracing())
     world->Trace(fails ? "!fs" : "fs", Concat(call, " ", name, fails ? " fails" : ""));
-  return fails ? EIO : 0;
+  if (!fails) return 0;
+  // A share can refuse for a while. For a sync, EROFS would mean that there is nothing to write.
+  constexpr int kErrors[] = {EIO, EIO, EIO, ESTALE, EACCES, EPERM, EDQUOT, EROFS};
+  const int error = kErrors[Hash64(name, world->now().value) % std::size(kErrors)];
+  return files_->options().share && std::string_view(call) != "sync" ? error : EIO;
 }
 
 int DirectoryEnv::End(int error) {

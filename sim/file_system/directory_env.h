@@ -58,7 +58,7 @@ class DirectoryEnv final : public directory::Env {
 
   // Lets other threads run, and the power fail.
   void Wait();
-  // Takes the time of a call. Returns EIO if it fails.
+  // Takes the time of a call. Returns an error number if it fails.
   int Begin(const char* call, const std::string& name);
   // Returns what the caller hears of a link or rename with this result.
   int End(int error);

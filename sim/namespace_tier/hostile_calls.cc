@@ -66,6 +66,15 @@ ns::Command AnyAdministration(const ns::Namespace& state, Random* random) {
   return command;
 }
 
+// The master describes a call for the audit log whatever its arguments are.
+template <typename Call>
+void CheckAuditText(const Call& call) {
+  if constexpr (Call::kInfo.audit != ns::Audit::kNone) {
+    if (std::string_view(call.AuditAs().command).empty())
+      Violate("apply", "a call has no name for the audit log");
+  }
+}
+
 using Visitor = std::function<void(const ns::ReadRequest&)>;
 
 // Asks about all that the answers mention.
@@ -214,6 +223,7 @@ void TryHostileCommands(const kv::MemoryStore& state, uint64_t index, const ns::
     if (random->Chance(1, 10)) command.caller.user = "mallory";
     only_clients &= !command.caller.superuser && mix == 0;
     what += Concat(model::TextOf(command), "; ");
+    std::visit([](const auto& operation) { CheckAuditText(operation); }, command.operation);
     const uint64_t later = random->Chance(1, 10) ? uint64_t{30} * 24 * 3600 * 1000 : 0;
     kv::WriteBatch changes;
     std::vector<ns::Reply> replies;
@@ -234,7 +244,17 @@ void TryHostileCommands(const kv::MemoryStore& state, uint64_t index, const ns::
   const std::vector<std::string> findings = ns::Fsck(rows).value();
   if (only_clients && !findings.empty()) Violate("fsck", what + findings.front());
   if (findings.empty() && random->Chance(1, 4)) {
-    const absl::Status asked = AskEverything(*copy, rows, "/.reserved", random);
+    const auto compare = [&](const ns::ReadRequest& request) {
+      // After a restart, this one assumes that any block may have moved.
+      if (std::holds_alternative<ns::ListUsedObjects>(request.query)) return;
+      ns::Reply before, after;
+      if (copy->Read(rows, request, &before) != (*reopened)->Read(rows, request, &after) ||
+          before != after)
+        Violate("state-hash",
+                Concat("a restart changes the reply to ", model::TextOf(request), " after ", what));
+      std::visit([](const auto& query) { CheckAuditText(query); }, request.query);
+    };
+    const absl::Status asked = AskEverything(*copy, rows, "/.reserved", random, compare);
     if (!asked.ok()) Violate("tree", what + asked.ToString());
   }
 }

@@ -100,11 +100,14 @@ void Deployment::Configure(const node::MirrorConfig& mirror, MirrorService* serv
   for (const auto& master : masters_) master->Configure(mirror);
 }
 
-void Deployment::SetSettings(const ns::Settings& settings) {
+void Deployment::SetSettings(const ns::Settings& settings,
+                             const std::map<std::string, std::string>& ports) {
   options_.config.settings = settings;
+  options_.config.ports = ports;
   for (const auto& master : masters_) {
     node::Config config = master->config();
     config.settings = settings;
+    config.ports = ports;
     master->Configure(config);
   }
 }

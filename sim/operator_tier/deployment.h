@@ -77,7 +77,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   // Restarts a master with this configuration, and waits until it leads.
   void LeadWith(NodeId node, const node::Config& config);
   // For the next start of all masters.
-  void SetSettings(const ns::Settings& settings);
+  void SetSettings(const ns::Settings& settings, const std::map<std::string, std::string>& ports);
   // For the masters that run or start from now on. The data servers with these names stay drained.
   void Exclude(std::set<std::string, std::less<>> names);
   bool has_journal() const { return options_.config.journal.has_value(); }

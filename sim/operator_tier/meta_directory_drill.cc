@@ -19,6 +19,12 @@ using directory::MetaLayout;
 
 constexpr const char* kPartFiles[] = {"state/data", "log/data"};
 
+absl::Status WriteFile(MetaFiles* files, const std::string& name, const std::string& content) {
+  if (!files->Exists(name)) JFS_RETURN_IF_ERROR(files->Create(name));
+  JFS_RETURN_IF_ERROR(files->Fill(name, content));
+  return files->SyncFolder(name.substr(0, name.rfind('/') + 1));
+}
+
 class MetaDrill {
  public:
   MetaDrill(World* world, Dice dice) : world_(world), dice_(dice) {}
@@ -61,16 +67,10 @@ class MetaDrill {
 
   std::string Read(const std::string& name) { return admin_->Read(name).value_or(""); }
 
-  static absl::Status Write(MetaFiles* files, const std::string& name, const std::string& content) {
-    if (!files->Exists(name)) JFS_RETURN_IF_ERROR(files->Create(name));
-    JFS_RETURN_IF_ERROR(files->Fill(name, content));
-    return files->SyncFolder(name.substr(0, name.rfind('/') + 1));
-  }
-
   // The log and the state store recover from their own crashes, so this is atomic.
   absl::Status Advance() {
     for (const char* const part : kPartFiles)
-      JFS_RETURN_IF_ERROR(Write(admin_.get(), part, version_));
+      JFS_RETURN_IF_ERROR(WriteFile(admin_.get(), part, version_));
     current_ = {version_};
     return absl::OkStatus();
   }
@@ -96,8 +96,8 @@ class MetaDrill {
     JFS_RETURN_IF_ERROR(meta->Take(NodeId(1), MetaLayout::Use::kRestore));
     current_.insert(version_);
     JFS_RETURN_IF_ERROR(meta->Restore([&] {
-      JFS_RETURN_IF_ERROR(Write(files, kPartFiles[0], version_));
-      return Write(files, kPartFiles[1], version_);
+      JFS_RETURN_IF_ERROR(WriteFile(files, kPartFiles[0], version_));
+      return WriteFile(files, kPartFiles[1], version_);
     }));
     current_ = {version_};
     return absl::OkStatus();
@@ -122,7 +122,7 @@ class MetaDrill {
     put_back_ = true;
     for (const char* const part : {MetaLayout::kLog, MetaLayout::kState})
       CHECK(admin_->MakeFolder(part).ok());
-    for (const auto& [name, content] : copy_) CHECK(Write(admin_.get(), name, content).ok());
+    for (const auto& [name, content] : copy_) CHECK(WriteFile(admin_.get(), name, content).ok());
   }
 
   World* const world_;
@@ -137,11 +137,84 @@ class MetaDrill {
   bool put_back_ = false;
 };
 
+// Directories that are not this master's must be refused, and stay as they are.
+class RefusalDrill {
+ public:
+  explicit RefusalDrill(Dice* dice) : dice_(dice) {}
+
+  void Run() {
+    for (const char* const harmless : {"lost+found", "audit.log.1"}) Put(harmless, "");
+    Put("thesis.tex", "");
+    if (Start(kOwner) || MetaLayout(disk_.StartProcess()).SetAside("1").ok() ||
+        !admin_->Exists("thesis.tex"))
+      Fail("a directory with other files is taken or reset");
+    CHECK(admin_->Remove("thesis.tex").ok());
+    if (!Start(kOwner)) Fail("a new volume with an audit log is refused");
+    if (MetaLayout(disk_.StartProcess()).HasLog()) Fail("an empty directory has a log");
+    if (Start(kStranger)) Fail("a master starts on the directory of another one");
+    Corrupt("IDENTITY");
+    Renumber();
+    Corrupt("NUMBER");
+    // This file only tells copies apart.
+    Put("PLACE", "?\n");
+    if (!Start(kOwner)) Fail("a corrupt PLACE keeps a master from starting");
+  }
+
+ private:
+  static constexpr NodeId kOwner{1}, kStranger{2}, kLater{7};
+
+  static void Fail(const char* text) { Violate("meta-directory", text); }
+
+  void Put(const std::string& name, const std::string& content) {
+    CHECK(WriteFile(admin_.get(), name, content).ok());
+  }
+
+  bool Start(NodeId node) {
+    return MetaLayout(disk_.StartProcess()).Take(node, MetaLayout::Use::kRun).ok();
+  }
+
+  void Corrupt(const std::string& name) {
+    const std::string intact = admin_->Read(name).value();
+    for (int round = 0; round < 4; ++round) {
+      std::string corrupt = intact;
+      const size_t at = dice_->Between(0, intact.size() - 1);
+      corrupt[at] = static_cast<char>(corrupt[at] ^ 1);
+      Put(name, dice_->Percent(50) ? corrupt : intact.substr(0, at));
+      if (Start(kOwner)) Fail("a master starts with a corrupt identity");
+    }
+    Put(name, intact);
+  }
+
+  // A master that has joined later keeps its number until a rescue gives it another one.
+  void Renumber() {
+    for (absl::Status kept = absl::AbortedError(""); !kept.ok();) {
+      MetaLayout meta(disk_.StartProcess(dice_->Between(0, 20)));
+      kept = meta.Take(kOwner, MetaLayout::Use::kRun);
+      if (kept.ok()) kept = meta.KeepNumber(kLater);
+      if (!kept.ok() && !absl::IsAborted(kept)) Fail("a crash leaves a corrupt number");
+      disk_.CutPower(dice_);
+    }
+    Put(kPartFiles[1], "");
+    MetaLayout meta(disk_.StartProcess());
+    if (meta.ReadNumber().value_or(NodeId()) != kLater || !meta.HasLog())
+      Fail("a master loses its number or its log");
+    if (!meta.Take(kStranger, MetaLayout::Use::kRun).ok() || !meta.KeepNumber(kLater).ok() ||
+        !meta.Rescue(kStranger, [] { return absl::OkStatus(); }).ok() ||
+        meta.ReadNumber().value_or(NodeId()) != kStranger)
+      Fail("a rescued master keeps its number in the former cluster");
+  }
+
+  Dice* const dice_;
+  MetaDisk disk_;
+  const std::unique_ptr<MetaFiles> admin_ = disk_.StartProcess();
+};
+
 }  // namespace
 
 void DrillMetaDirectory(World* world, Dice dice) {
   MetaDrill drill(world, dice);
   for (int step = 0; step < 60; ++step) drill.Step();
+  RefusalDrill(&dice).Run();
 }
 
 }  // namespace jfs::sim

@@ -1,5 +1,6 @@
 #include "sim/operator_tier/migrator.h"
 
+#include <optional>
 #include <string>
 
 #include "core/base/check.h"
@@ -21,6 +22,16 @@ void SendStep(const Production& cluster, const ns::MigrationStep& step) {
   cluster.Require(ns::EncodeStep(ReadMigration(cluster).migration.id, step));
 }
 
+// An operator plans the cutover by this figure, so it must not promise a pause without a basis.
+void CheckEstimate(const Production& cluster) {
+  const ns::MigrationPage page = ReadMigration(cluster);
+  const bool unknown =
+      !page.files.empty() && page.migration.backlog.blocks > 0 && page.migration.copied_blocks == 0;
+  const std::optional<uint64_t> pause = page.migration.ExpectedPauseSeconds();
+  if (pause == 0 || (unknown && pause.has_value()))
+    Violate("migration", "the pause of a cutover is estimated without a basis");
+}
+
 }  // namespace
 
 Migrator::Migrator(Dice dice) : dice_(dice) {
@@ -35,7 +46,9 @@ void Migrator::Follow(const Production& cluster) {
   for (uint64_t left = dice_.Between(0, 30); left > 0; --left) source_.Change();
   source_.Roll();
   Replay(cluster);
+  CheckEstimate(cluster);
   Copy(cluster, /*percent=*/70);
+  CheckEstimate(cluster);
   if (cluster.Call(ns::Mkdirs{"/too-early"}).code == ns::Code::kOk)
     Violate("migration", "a client writes before the cutover");
 }

@@ -176,6 +176,7 @@ Setup::Odds OddsFor(const std::optional<Aim>& aim, FaultSet enabled) {
   ChooseMirror(*aim, &odds);
   odds.migration = aim->activity == kMigration ? 100 : 0;
   odds.unfinalized = aim->procedure == NumberOf(&Finalize) ? 100 : 0;
+  if (aim->procedure == NumberOf(&MistypeSettings)) odds.second_volume = 60;
   if (aim->procedure == NumberOf(&LoseSecondStore) ||
       (aim->feature != 0 && kFeatures[aim->feature - 1].make == &MakeVolumeActor))
     odds.second_volume = 100;

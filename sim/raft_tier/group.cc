@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/str_split.h"
+
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/hash.h"
@@ -186,6 +188,9 @@ void Group::Step(Peer& peer, const raft::Input& input) {
 }
 
 void Group::ShowStep(const Peer& peer, bool led, const raft::Output& output) {
+  const std::string effects = ToText(output);
+  for (const absl::string_view effect : absl::StrSplit(effects, '\n', absl::SkipEmpty()))
+    Show(peer, Timeline::Kind::kNote, [&] { return "  " + std::string(effect); });
   const uint64_t term = peer.memory->role.term.value;
   if (peer.leads() && !led) {
     Show(peer, Timeline::Kind::kLeads, [&] { return Concat("leads term ", term); });

@@ -22,9 +22,12 @@ class LocalityActor final : public Actor {
     const std::string path = Concat("/local-", began.value);
     const std::string bytes = BlockContent(began.value, path, 0, 100);
     FileClient client(&cluster.site, path);
+    // Clients name a host by its address, or with or without its domain.
+    const std::string hosts[] = {favored.host_name, favored.address,
+                                 favored.host_name + ".example.com"};
     client.set_placement({.place = {favored.address, favored.rack},
                           .avoids_local = dice->Percent(50),
-                          .favored = {Concat(favored.host_name, ":", favored.data_port)}});
+                          .favored = {Concat(hosts[++turns_ % 3], ":", favored.data_port)}});
     if (client.Sync(path, bytes).ok()) {
       const bool first = client.StagingOf(path).servers.front()->id() == favored.id;
       if (!first && favored.in_service() && favored.healthy() && !cluster.faults.Excuses(began))
@@ -64,6 +67,8 @@ class LocalityActor final : public Actor {
                                  caching.size(), " have cached ", path));
     }
   }
+
+  uint64_t turns_ = 0;
 };
 
 }  // namespace

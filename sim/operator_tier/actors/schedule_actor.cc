@@ -24,9 +24,22 @@ class ScheduleActor final : public Actor {
     if (std::ranges::includes(before, after))
       Violate("progress", "a schedule takes no snapshot in two intervals");
     if (after.size() > kSchedule.keep) Violate("progress", "a schedule keeps too many snapshots");
+    CheckAlert(cluster, kSchedule.every_seconds);
   }
 
  private:
+  // The alert is silent now, and fires if no further snapshot is taken.
+  static void CheckAlert(const Production& cluster, uint64_t every_seconds) {
+    const ns::Namespace& state = cluster.masters.state();
+    const WallMillis now = Deployment::TrueTime(*cluster.site.world);
+    if (cluster.clock_stepped || cluster.faults.HasStruck(FaultKind::kClockStep) ||
+        cluster.faults.Excuses(cluster.site.world->now()))
+      return;
+    if (state.schedule_lag(now).overdue > every_seconds ||
+        state.schedule_lag(now + 3000 * every_seconds).overdue < every_seconds)
+      Violate("progress", "the alert for overdue schedules is wrong");
+  }
+
   // It takes less than an interval.
   static void FlapClock(const Production& cluster, const std::string& directory) {
     constexpr int64_t kStepMillis = 200'000;

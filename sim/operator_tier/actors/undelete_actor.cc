@@ -37,25 +37,46 @@ class UndeleteActor final : public Actor {
              !cluster.masters.state().deletes_pending();
     });
     Undelete(cluster, *bucket, /*may_be_unknown=*/false);
-    const absl::StatusOr<ns::FileRecord> whole = FindDeleted(*bucket);
-    const absl::StatusOr<ns::FileRecord> disturbed = FindDeleted(*bucket, dice->Between(0, 30));
-    if (whole.ok() &&
-        (disturbed.ok() ? disturbed->id != whole->id : !absl::IsUnavailable(disturbed.status())))
-      Violate("history", "a failed request changes the history: " + MessageOf(disturbed.status()));
+    DisturbSearches(*bucket, Dice(cluster.site.world, dice->Next()));
   }
 
  private:
-  // The request with the number `failing` fails.
+  enum class Mishap : uint8_t { kFails, kMissing, kCorrupt };
+
+  static void Inflict(Mishap mishap, mirror::ObjectOutcome* outcome) {
+    using Kind = mirror::ObjectOutcome::Kind;
+    if (mishap != Mishap::kCorrupt) {
+      *outcome = {.kind = mishap == Mishap::kFails ? Kind::kFailed : Kind::kMissing};
+    } else if (!outcome->body.empty()) {
+      outcome->body[outcome->body.size() * 3 / 4] ^= 1;
+    }
+  }
+
+  // A search with one bad response finds the same file, or fails. After a failed request, its error
+  // must invite a retry.
+  void DisturbSearches(const MirrorBucket& bucket, Dice dice) const {
+    const absl::StatusOr<ns::FileRecord> whole = FindDeleted(bucket);
+    for (int round = 0; whole.ok() && round < 9; ++round) {
+      const auto mishap = static_cast<Mishap>(round % 3);
+      const absl::StatusOr<ns::FileRecord> found = FindDeleted(bucket, dice.Between(0, 30), mishap);
+      if (found.ok() ? *found != *whole
+                     : mishap == Mishap::kFails && !absl::IsUnavailable(found.status()))
+        Violate("history", "a bad response changes the history: " + MessageOf(found.status()));
+    }
+  }
+
+  // The request with the number `unlucky` has the mishap.
   absl::StatusOr<ns::FileRecord> FindDeleted(const MirrorBucket& bucket,
-                                             uint64_t failing = UINT64_MAX) const {
+                                             uint64_t unlucky = UINT64_MAX,
+                                             Mishap mishap = Mishap::kFails) const {
     constexpr uint64_t kMostBytes = 1 << 30;
     mirror::BucketInspector inspector([&](const std::vector<mirror::ObjectRequest>& requests) {
       std::vector<mirror::ObjectOutcome> outcomes;
       outcomes.reserve(requests.size());
-      for (const mirror::ObjectRequest& request : requests)
-        outcomes.push_back(failing-- == 0
-                               ? mirror::ObjectOutcome{.kind = mirror::ObjectOutcome::Kind::kFailed}
-                               : bucket.Look(request));
+      for (const mirror::ObjectRequest& request : requests) {
+        outcomes.push_back(bucket.Look(request));
+        if (unlucky-- == 0) Inflict(mishap, &outcomes.back());
+      }
       return outcomes;
     });
     JFS_ASSIGN_OR_RETURN(const auto journal, history::KeptJournal::Open(&inspector));

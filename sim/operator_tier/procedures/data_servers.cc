@@ -23,6 +23,15 @@ bool WaitsForCorruptCapture(const Deployment& masters, const DataServer& server,
   });
 }
 
+// The fault `drain` may begin one that nobody ends.
+void CancelForgottenDrains(Installation* in, const DataServer* except = nullptr) {
+  if (!in->faults.HasStruck(FaultKind::kDrain)) return;
+  in->faults.AwaitCalm();
+  for (const auto& server : in->rack->servers()) {
+    if (server.get() != except) server->Drain(false, kCleanupTime);
+  }
+}
+
 void LoseDataServers(Installation* in) {
   in->OpenLog(/*partly_stored=*/true);
   in->WorkAndNoteMoment();
@@ -105,13 +114,7 @@ void ExcludeDataServer(Installation* in) {
   await_state("the drain of an excluded server", blocks::AdminState::kDrained);
   if (in->dice.Percent(50)) server.Crash(DataServer::Loss::kUnsynced, kSecond);
   in->book.AwaitReady(in->cluster);
-  // Somebody else may have begun to drain the other server.
-  if (in->faults.HasStruck(FaultKind::kDrain)) {
-    in->faults.AwaitCalm();
-    for (const auto& other : in->rack->servers()) {
-      if (other.get() != &server) other->Drain(false, kCleanupTime);
-    }
-  }
+  CancelForgottenDrains(in, /*except=*/&server);
   FileClient writer(&in->rack->site(), "beside an excluded server");
   const Micros began = in->world->now();
   const std::string path = Concat("/excluded-", began.value);
@@ -119,6 +122,7 @@ void ExcludeDataServer(Installation* in) {
   if (std::ranges::count(writer.StagingOf(path).servers, &server) > 0 && !in->faults.Excuses(began))
     Violate("pipeline", "an excluded server gets a new replica");
   in->cluster->Exclude({});
+  CancelForgottenDrains(in);
   await_state("the return of an excluded server", blocks::AdminState::kInService);
   in->book.AwaitReady(in->cluster);
 }
@@ -136,6 +140,7 @@ void RecoverPipelines(Installation* in) {
 
 void DrainUnderWriter(Installation* in) {
   in->users.CloseAll();
+  CancelForgottenDrains(in);
   DrillDrain(in->production(), in->promises, in->rack->servers()[in->dice.Between(0, 1)].get(),
              &in->dice);
 }

@@ -5,6 +5,37 @@
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
+namespace {
+
+// Returns a moment at which all masters were down. The mirror's timestamps jump there, as they
+// would with a wrong clock.
+WayBack SufferOutage(Installation* in) {
+  constexpr Duration kOutage = 40 * kSecond;
+  in->WorkAndNoteMoment();
+  WayBack moment = in->promises.all().back();
+  in->users.ConnectTo(in->rack->site());
+  in->cluster->CutPower();
+  Sleep(kOutage);
+  Restart(in);
+  in->WorkAndNoteMoment();
+  moment.time.value += kOutage / 2 / kMillisecond;
+  return moment;
+}
+
+// The clone gets production's configuration, with or without the moment that it has loaded.
+void TryToWrite(Installation* in, Deployment* clone) {
+  node::MirrorConfig config = in->mirror->config;
+  if (in->dice.Percent(50))
+    config.load_limits.target = clone->AwaitLeader().config().mirror.load_limits.target;
+  clone->CutPower();
+  clone->Configure(config, &in->mirror->service);
+  clone->Start();
+  in->faults.SleepUndisturbed(kCleanupTime);
+  if (clone->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok())
+    Violate("split-brain", "a clone acknowledges a write");
+}
+
+}  // namespace
 
 void Inspect(Installation* in, const Rack& rack, const FileRecords& files) {
   Users readers = in->users.Fork();
@@ -39,11 +70,14 @@ void Drill(Installation* in, Deployment* masters, const FileRecords& files) {
 }
 
 void Clone(Installation* in) {
-  const WayBack moment = in->ChooseWayBack(/*backup=*/false);
+  WayBack moment = in->ChooseWayBack(/*backup=*/false);
+  if (in->Slips(" a time of an outage")) moment = SufferOutage(in);
+  if (!in->Outlasts(moment)) return;
   Deployment* const clone = in->LoadMoment(moment, /*clone=*/true);
   Rack* const rack = in->book.AddRack(clone);
   Inspect(in, *rack, moment.files);
   in->WorkBeside(clone);
+  if (in->Slips(" and enable its writes")) TryToWrite(in, clone);
   rack->Halt();
   clone->CutPower();
 }

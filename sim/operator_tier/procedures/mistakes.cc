@@ -1,8 +1,11 @@
 #include <algorithm>
+#include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/node/raft/settings_agreement.h"
 #include "sim/operator_tier/procedures/procedures.h"
 #include "sim/oracle/violation.h"
 
@@ -26,6 +29,26 @@ void ClaimTooLate(Installation* in, Deployment* loaded) {
     Violate("split-brain", "an outdated recovery claims the mirror");
   loaded->CutPower();
   in->Promote(next);
+}
+
+// Such a master would give clients the wrong namespace, so it must hand the leadership on.
+void SwapPorts(Installation* in, Process* master) {
+  node::Config wrong = master->config();
+  const auto port = *wrong.ports.begin();
+  const auto in_force = [&] {
+    const ns::Namespace& state = in->cluster->state();
+    return state.setting(port.first) == state.FindNamespace(port.second);
+  };
+  in->faults.Await("the agreement on the ports", in_force);
+  std::swap(wrong.ports.begin()->second, wrong.ports.rbegin()->second);
+  master->Configure(wrong);
+  in->cluster->Crash(master->id(), kMillisecond);
+  for (int seconds = 0; seconds < 8; ++seconds, Sleep(kSecond)) {
+    in->cluster->AwaitLeader().Take(node::TransferLeadership{master->id()});
+    if (!in_force()) Violate("procedure", "one master's file changes the namespace of a port");
+  }
+  in->faults.Await("a leader with the right ports",
+                   [&] { return &in->cluster->AwaitLeader() != master; });
 }
 
 }  // namespace
@@ -91,6 +114,9 @@ void StepClock(Installation* in) {
   in->users.Work();
   Sleep(in->dice.Between(0, kCleanupTime));
   clock.StepWall(-step);
+  if (in->ListWaysBack(/*backups=*/false).empty() || !in->Slips(" and clone")) return;
+  in->WorkAndNoteMoment();
+  Clone(in);
 }
 
 void MistypeRetention(Installation* in) {
@@ -113,7 +139,10 @@ void MistypeSettings(Installation* in) {
     return std::ranges::all_of(
         right, [&](const auto& one) { return state.setting(one.first) == one.second; });
   };
-  in->cluster->SetSettings(right);
+  std::map<std::string, std::string> ports;
+  for (const std::string& name : in->cluster->AwaitLeader().config().namespaces)
+    ports[Concat(node::kPortSetting, ports.size())] = name;
+  in->cluster->SetSettings(right, ports);
   Restart(in);
   in->faults.Await("the agreement on the settings", in_force);
   Process& master = *in->cluster->members()[in->dice.Between(0, 2)];
@@ -123,7 +152,8 @@ void MistypeSettings(Installation* in) {
   for (int seconds = 0; seconds < 15; ++seconds, Sleep(kSecond)) {
     if (!in_force()) Violate("procedure", "one master's file weakens a setting of the cluster");
   }
-  in->cluster->SetSettings(right);
+  if (in->setup.second_volume) SwapPorts(in, &master);
+  in->cluster->SetSettings(right, ports);
   Restart(in);
 }
 
@@ -142,6 +172,17 @@ void MisconfigureMaster(Installation* in) {
   if (mistake > 0) wrong.mirror.upload = false;
   if (mistake > 1) wrong.mirror.recovery = true;
   in->cluster->ExpectRefusal(master.id(), wrong);
+  const bool changed =
+      in->cluster->AwaitLeader().status().raft.membership.configuration.revision > 0;
+  if ((changed || in->kind == MirrorKind::kBucket) && in->Slips(", twice")) {
+    wrong = master.config();
+    if (changed) {
+      wrong.raft.address = "elsewhere:8103";
+    } else {
+      wrong.mirror.recovery = wrong.mirror.load_limits.clone = true;
+    }
+    in->cluster->ExpectRefusal(master.id(), wrong);
+  }
   Restart(in);
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "core/base/knobs.h"
 #include "core/mirror/bucket/layout.h"
 #include "sim/operator_tier/procedures/procedures.h"
 #include "sim/oracle/violation.h"
@@ -11,7 +12,8 @@ namespace jfs::sim {
 
 // Each request to a store costs money, so an idle cluster must pace them.
 void Wait(Installation* in) {
-  constexpr uint64_t kMostRequestsPerSecond = 12;
+  // With tiny pages, a sweep of earlier garbage takes hundreds of requests.
+  const uint64_t most_per_second = LimitOf(Knob::kSweptNames) < 10 ? 30 : 12;
   const Duration time = in->dice.Between(kCleanupTime, 2 * Runbook::kRetention);
   const Micros began = in->world->now();
   Sleep(time / 2);
@@ -19,8 +21,7 @@ void Wait(Installation* in) {
   const ns::Position position = in->cluster->state().position();
   Sleep(time - time / 2);
   const uint64_t rate = (in->cluster->mirror_requests() - before) * 2 * kSecond / time;
-  if (rate > kMostRequestsPerSecond && time > Runbook::kRetention &&
-      in->kind != MirrorKind::kJournal)
+  if (rate > most_per_second && time > Runbook::kRetention && in->kind != MirrorKind::kJournal)
     Violate("cost", Concat("an idle cluster sends its mirror ", rate, " requests a second"));
   const uint64_t writes = in->book.store().writes() - written;
   if (writes > 10 + time / (8 * kSecond) &&
