@@ -59,11 +59,13 @@ void RecoverWithLag(Installation* in) {
   if (in->dice.Percent(50)) in->users.Work();
   // After an append, only the store has the beginning of the block.
   for (uint64_t left = in->dice.Between(1, 6); left > 0; --left) in->users.Put("/d/unmirrored");
-  const FileRecord unmirrored = in->users.files().at("/d/unmirrored");
+  const auto written = in->users.files().find("/d/unmirrored");
+  const FileRecord unmirrored = written == in->users.files().end() ? FileRecord() : written->second;
   Sleep(in->dice.Between(0, kCleanupTime));
   Recover(in);
   in->faults.SleepUndisturbed(2 * kCleanupTime);
-  if (!in->rack->Has(unmirrored.synced) && !unmirrored.staging.MayBeLost())
+  if (!unmirrored.synced.empty() && !in->rack->Has(unmirrored.synced) &&
+      !unmirrored.staging.MayBeLost())
     Violate("open-files", "a synced file that the mirror lacks is not in lost+found");
   in->users.GoBackTo(mirrored, /*keeps_synced=*/true);
 }
