@@ -227,9 +227,12 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
   ReportOverlaps(result.probes.overlaps(), out);
   const double run_seconds = static_cast<double>(result.run_micros) / 1e6;
   out << absl::StreamFormat(
-      "\n%d runs, %d virtual seconds, %d operations acknowledged, %d events; %.1f s on the clock\n",
-      ended, result.virtual_micros / kSecond, result.acknowledged, result.events,
-      static_cast<double>(result.wall_micros) / 1e6);
+      "\n%d runs, %d virtual seconds, %s%d events; %.1f s on the clock\n", ended,
+      result.virtual_micros / kSecond,
+      result.acknowledged == 0
+          ? ""
+          : absl::StrFormat("%d operations acknowledged, ", result.acknowledged),
+      result.events, static_cast<double>(result.wall_micros) / 1e6);
   if (options.splits) out << result.branches << " more runs have branched off at rare probes\n";
   if (ended > 0 && run_seconds > 0) {
     out << absl::StreamFormat("simulated to real time per core %.0f : 1, %.3f s a seed\n",

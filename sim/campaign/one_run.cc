@@ -25,12 +25,15 @@ std::optional<Violation> ReportRun(const Scenario& scenario, bool trace, std::os
     return violation;
   }
   const RunResult result = RunSeed(scenario.options, trace ? &out : nullptr);
-  out << absl::StreamFormat(
-      "seed %d: event hash %016x, %d events, %.3f virtual seconds, %d operations acknowledged, "
-      "%d mutations\n  %s\n",
-      scenario.options.seed, result.fingerprint, result.events,
-      static_cast<double>(result.virtual_time.value) / 1e6, result.acknowledged, result.mutations,
-      result.config);
+  // Not every tier counts these.
+  const std::string counts = result.acknowledged + result.mutations == 0
+                                 ? ""
+                                 : absl::StrFormat(", %d operations acknowledged, %d mutations",
+                                                   result.acknowledged, result.mutations);
+  out << absl::StreamFormat("seed %d: event hash %016x, %d events, %.3f virtual seconds%s\n  %s\n",
+                            scenario.options.seed, result.fingerprint, result.events,
+                            static_cast<double>(result.virtual_time.value) / 1e6, counts,
+                            result.config);
   if (result.violation) {
     out << "  " << result.schedule.CountFaults() << " faults struck, clients made "
         << result.schedule.CountCalls() << " calls\n";

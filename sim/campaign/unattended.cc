@@ -41,8 +41,13 @@ class UnattendedCampaign {
     JFS_RETURN_IF_ERROR(Load());
     JFS_RETURN_IF_ERROR(ReplayOpenGroups());
     JFS_RETURN_IF_ERROR(Save());
-    out_ << "going on with seed " << ledger_.next_seed << std::endl;
+    out_ << "the next seed is " << ledger_.next_seed << std::endl;
     std::map<Tier, double> charged;  // seconds, divided by the tier's preference
+    // Otherwise a series of short campaigns would run only the first tiers.
+    for (const auto& [tier, totals] : ledger_.tiers) {
+      charged[tier] = static_cast<double>(totals.run_micros) / kSecond / options_.jobs /
+                      (tier == Tier::kOperator ? kPreference : 1);
+    }
     while (!IsOver()) {
       const Tier tier =
           std::ranges::min(options_.tiers, {}, [&](Tier one) { return charged[one]; });
@@ -214,8 +219,11 @@ absl::StatusOr<int> RunUnattended(const UnattendedOptions& options, std::ostream
   const int lock = open(options.directory.c_str(), O_RDONLY | O_CLOEXEC);
   if (lock < 0) return absl::ErrnoToStatus(errno, "cannot open " + options.directory);
   const absl::Cleanup unlock = [lock] { close(lock); };
-  if (flock(lock, LOCK_EX | LOCK_NB) != 0)
-    return absl::ErrnoToStatus(errno, "another campaign seems to use " + options.directory);
+  if (flock(lock, LOCK_EX | LOCK_NB) != 0) {
+    return errno == EWOULDBLOCK
+               ? absl::UnavailableError("another campaign is using " + options.directory)
+               : absl::ErrnoToStatus(errno, "cannot lock " + options.directory);
+  }
   return UnattendedCampaign(options, out).Run();
 }
 

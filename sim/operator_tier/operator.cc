@@ -380,6 +380,7 @@ void Operator::ScheduleFaults(uint64_t number) {
 
 void Operator::Work(uint64_t step) {
   world_->director().RecordCall(/*client=*/0, step);
+  world_->Trace("cli", Concat("works (call 0 ", step, ")"));
   in_.dice = Dice(world_, DecisionKey::Of(6000, step));
   Dice choice(world_, DecisionKey::Of(6002, step));
   in_.faults.SetProcedure("work");
@@ -397,7 +398,7 @@ void Operator::Perform(uint64_t procedure, uint64_t step) {
   world_->director().RecordCall(/*client=*/0, kMaxSteps * procedure + step);
   in_.dice = Dice(world_, DecisionKey::Of(6003, step));
   in_.slips = Dice(world_, DecisionKey::Of(6001, step));
-  world_->Trace("!op", name);
+  world_->Trace("!op", Concat(name, " (call 0 ", kMaxSteps * procedure + step, ")"));
   in_.faults.SetProcedure(name);
   in_.history += Concat(", ", name);
   if (!last_procedure_.empty()) in_.probes->HitPair(Concat(last_procedure_, ", ", name));
@@ -429,7 +430,8 @@ void Operator::RunActor(uint64_t feature, uint64_t number) {
   std::unique_ptr<Actor>& actor = actors_[feature];
   if (actor == nullptr) actor = make();
   Dice dice(world_, DecisionKey::Of(6005, feature, number));
-  world_->Trace("cli", Concat("uses ", name), Timeline::Kind::kCall);
+  world_->Trace("cli", Concat("uses ", name, " (call ", feature, " ", number, ")"),
+                Timeline::Kind::kCall);
   in_.faults.SetProcedure(name);
   // Most turns are short, so they are repeated for a while to meet the faults.
   const Micros until = world_->now() + 3 * kSecond;
