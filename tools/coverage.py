@@ -28,7 +28,7 @@ PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cl
 
 # Each tier's arguments, and its seeds in the fixed sample, which takes 39 minutes of CPU time.
 TIERS = {
-    "operator": (["--tier", "operator"], 1_000),
+    "operator": (["--tier", "operator"], 1_400),
     "cluster": ([], 110),
     "ots": (["--backend", "ots"], 30),
     "raft": (["raft"], 20_000),
@@ -36,10 +36,10 @@ TIERS = {
     "mirror": (["--tier", "mirror"], 2_000),
     "journal": (["--tier", "journal"], 400),
     "pipeline": (["--tier", "pipeline"], 4_000),
-    "bucket": (["--tier", "bucket"], 4_000),
-    "directory": (["--tier", "directory"], 5_000),
+    "bucket": (["--tier", "bucket"], 10_000),
+    "directory": (["--tier", "directory"], 20_000),
     "migration": (["--tier", "migration"], 500),
-    "slots": (["--tier", "slots"], 1_500),
+    "slots": (["--tier", "slots"], 5_000),
 }
 # Fuzz targets cover these: functions with such a name, and files that only decode.
 DECODER = re.compile(r"Decode|Parse|FromWire|Unpack|IsKnownCode|mirror::RowReader::|ots::.*(Take\w+\(|Reader::)|codec(_\w+)?\.(cc|h)$")
@@ -129,6 +129,8 @@ def run_tiers(nssim, arguments, profiles):
         command, seeds = TIERS[tier]
         for first in range(1, arguments.samples * seeds, seeds):
             tasks.append((tier, [nssim, *command, "--seeds", f"{first}..{first + seeds - 1}"]))
+    if "operator" in arguments.tiers:
+        tasks.append(("scenarios", [nssim, "check", *map(str, sorted((ROOT / "sim/testdata/scenarios").glob("*.txt")))]))
     if "raft" in arguments.tiers:
         tasks.append(("raft", [nssim, "exhaust", "--ticks", "2", "--commands", "1", "--instant-disks"]))
 
@@ -136,7 +138,7 @@ def run_tiers(nssim, arguments, profiles):
         tier, command = tasks[number]
         profile = {"LLVM_PROFILE_FILE": f"{profiles}/{number}%c.profraw"}
         done = subprocess.run(command, env=os.environ | profile, capture_output=True, text=True, check=False)
-        print(f"coverage: {tier}, {' '.join(command[-2:])}: {done.stdout.splitlines()[-1]}", flush=True)
+        print(f"coverage: {tier}, {pathlib.Path(command[-1]).name}: {done.stdout.splitlines()[-1]}", flush=True)
         print(*(line + "\n" for line in done.stdout.splitlines() if "FAILED" in line or "replay:" in line), sep="", end="")
         return done.returncode == 0
 

@@ -16,6 +16,17 @@ using blocks::WriteStage;
 
 constexpr int kMostRecoveries = 5;
 
+// Java clients insist on a replacement only if they are told a replication of 3.
+void CheckAdvisedReplication(const blocks::BlockManager& manager) {
+  const blocks::DataServerRegistry& servers = manager.servers();
+  const auto fit = std::ranges::count_if(servers.live(), [](const blocks::DataServerInfo& one) {
+    return one.in_service() && one.takes_replicas();
+  });
+  const bool insists = manager.WritersReplication(3) == 3;
+  if (insists ? servers.live().size() + servers.dead().size() < 3 : fit >= 3)
+    Violate("pipeline", "a writer is told a replication that does not suit the cluster");
+}
+
 }  // namespace
 
 BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::string>* excluded)
@@ -151,6 +162,7 @@ absl::StatusOr<std::string> BlockStreamer::AskForReplacement(const std::set<std:
   JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, site_->masters->Ask([&](auto&) {
     return MasterGroup::Plan(ns::UpdateBlockForPipeline{job_.block, job_.holder});
   }));
+  CheckAdvisedReplication(*answer.manager);
   std::vector<blocks::DataServerInfo> pipeline;
   for (const std::string& id : job_.servers)
     site_->servers.at(id)->FillAddress(&pipeline.emplace_back(blocks::DataServerInfo{.id = id}));

@@ -11,19 +11,22 @@ namespace jfs::sim {
 
 class MetaDisk::Calls final : public directory::MetaFiles {
  public:
-  Calls(MetaDisk* disk, uint64_t changes_left) : disk_(disk), changes_left_(changes_left) {}
+  Calls(MetaDisk* disk, uint64_t changes_left, uint64_t good_reads)
+      : disk_(disk), changes_left_(changes_left), good_reads_(good_reads) {}
 
   const std::string& path() const override { return path_; }
-  absl::Status Lock() override { return absl::OkStatus(); }
+  absl::Status Lock() override { return BeginRead(); }
   bool Exists(const std::string& name) override { return InodeOf(name) != 0; }
   std::string BirthOf(const std::string& name) override { return std::to_string(InodeOf(name)); }
 
   absl::StatusOr<std::string> Read(const std::string& name) override {
+    JFS_RETURN_IF_ERROR(BeginRead());
     if (!Exists(name)) return absl::NotFoundError(name);
     return disk_->contents_[InodeOf(name)];
   }
 
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override {
+    JFS_RETURN_IF_ERROR(BeginRead());
     if (!Exists(folder)) return absl::NotFoundError(folder);
     std::vector<std::string> names;
     for (const auto& [name, inode] : disk_->visible_[InodeOf(folder)]) names.push_back(name);
@@ -68,6 +71,10 @@ class MetaDisk::Calls final : public directory::MetaFiles {
     return link;
   }
 
+  absl::Status BeginRead() {
+    return good_reads_-- == 0 ? absl::AbortedError("input/output error") : absl::OkStatus();
+  }
+
   absl::Status Survive() {
     if (changes_left_ == 0) return absl::AbortedError("the process has died");
     --changes_left_;
@@ -96,11 +103,11 @@ class MetaDisk::Calls final : public directory::MetaFiles {
 
   MetaDisk* const disk_;
   const std::string path_ = "/meta";
-  uint64_t changes_left_;
+  uint64_t changes_left_, good_reads_;
 };
 
-std::unique_ptr<directory::MetaFiles> MetaDisk::StartProcess(uint64_t dies_at) {
-  return std::make_unique<Calls>(this, dies_at);
+std::unique_ptr<directory::MetaFiles> MetaDisk::StartProcess(uint64_t dies_at, uint64_t bad_read) {
+  return std::make_unique<Calls>(this, dies_at, bad_read);
 }
 
 MetaDisk::Link MetaDisk::Find(const std::string& name) {

@@ -18,8 +18,10 @@ namespace jfs::sim {
 class MetaDisk {
  public:
   // Returns the calls of a new process, which must end before this object. It dies instead of
-  // making change number `dies_at`, from 0: that one and all later ones return Aborted.
-  std::unique_ptr<directory::MetaFiles> StartProcess(uint64_t dies_at = UINT64_MAX);
+  // making change number `dies_at`, from 0: that one and all later ones return Aborted. So does
+  // read number `bad_read`, but the later ones succeed.
+  std::unique_ptr<directory::MetaFiles> StartProcess(uint64_t dies_at = UINT64_MAX,
+                                                     uint64_t bad_read = UINT64_MAX);
   void CutPower(Dice* dice);
 
  private:

@@ -5,6 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/match.h"
+
 #include "core/base/concat.h"
 #include "core/kv/memory_store.h"
 #include "core/ns/api/codec.h"
@@ -203,12 +205,41 @@ ns::Command AnyOddCall(const ns::Namespace& state, const kv::View& rows, Random*
   return command;
 }
 
+// A mirror can be corrupt or forged. Whatever it claims, the master must be able to restart.
+void TryHostileRecovery(PlantedBugs bugs, Random* random) {
+  kv::MemoryStore rows;
+  const std::unique_ptr<ns::Namespace> empty = ns::Namespace::Open(rows, bugs).value();
+  const auto any = [random](uint64_t usual) {
+    const uint64_t numbers[] = {0, UINT64_MAX, usual, usual, usual, usual};
+    return numbers[random->Below(std::size(numbers))];
+  };
+  ns::BeginRecovery begin;
+  begin.lineage = static_cast<uint16_t>(any(1));
+  begin.last = any(10);
+  begin.checkpoint = any(5);
+  begin.next_lease = any(1);
+  begin.next_namespace = static_cast<ns::NamespaceId>(any(2));
+  const ns::Command command{1, model::CallGenerator::Superuser(), {}, begin};
+  const std::string entry = ns::EncodeCommandBatch({.commands = {command}});
+  if (!ns::DecodeCommandBatch(entry).ok()) return;
+  kv::WriteBatch changes;
+  std::vector<ns::Reply> replies;
+  absl::Status status = empty->Apply(rows, 1, entry, &changes, &replies);
+  status.Update(rows.Write(changes));
+  status.Update(ns::Namespace::Open(rows, bugs).status());
+  if (!status.ok()) Violate("apply", Concat(model::TextOf(command), ": ", status.ToString()));
+  if (ns::RecoveryPercent(empty->recovery()) >= 100)
+    Violate("recovery", "a recovery that has loaded nothing is reported as complete");
+}
+
 }  // namespace
 
 void TryHostileCommands(const kv::MemoryStore& state, uint64_t index, const ns::CommandBatch& next,
                         const std::vector<ns::Command>& earlier, PlantedBugs bugs, Random* random) {
+  if (random->Chance(1, 20)) TryHostileRecovery(bugs, random);
   kv::MemoryStore rows(state.contents());
   const std::unique_ptr<ns::Namespace> copy = ns::Namespace::Open(rows, bugs).value();
+  const ns::Position begun = copy->position();
   bool only_clients = copy->recovery().state == ns::RecoveryState::kNone;
   const uint64_t mix = random->Below(3);
   std::string what;
@@ -244,6 +275,7 @@ void TryHostileCommands(const kv::MemoryStore& state, uint64_t index, const ns::
   const std::vector<std::string> findings = ns::Fsck(rows).value();
   if (only_clients && !findings.empty()) Violate("fsck", what + findings.front());
   if (findings.empty() && random->Chance(1, 4)) {
+    const std::unique_ptr<ns::Namespace> original = ns::Namespace::Open(state, bugs).value();
     const auto compare = [&](const ns::ReadRequest& request) {
       // After a restart, this one assumes that any block may have moved.
       if (std::holds_alternative<ns::ListUsedObjects>(request.query)) return;
@@ -252,6 +284,11 @@ void TryHostileCommands(const kv::MemoryStore& state, uint64_t index, const ns::
           before != after)
         Violate("state-hash",
                 Concat("a restart changes the reply to ", model::TextOf(request), " after ", what));
+      if (original->Read(state, request, &before).ok() && before.value != after.value &&
+          only_clients && copy->position() == begun &&
+          !absl::StrContains(model::TextOf(request), "/.reserved") &&  // it shows the time
+          ns::InfoOf(request.query).scope == ns::Scope::kNamespace)
+        Violate("tree", Concat("no mutation changes ", model::TextOf(request), " after ", what));
       std::visit([](const auto& query) { CheckAuditText(query); }, request.query);
     };
     const absl::Status asked = AskEverything(*copy, rows, "/.reserved", random, compare);

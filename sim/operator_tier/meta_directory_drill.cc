@@ -49,7 +49,8 @@ class MetaDrill {
   using Command = absl::Status (MetaDrill::*)(MetaLayout*, MetaFiles*);
 
   void Run(const std::string& name, Command command) {
-    std::unique_ptr<MetaFiles> files = disk_.StartProcess(dice_.Between(0, 40));
+    const uint64_t dies_at = dice_.Between(0, 40);
+    std::unique_ptr<MetaFiles> files = disk_.StartProcess(dies_at, dice_.Between(0, 50));
     MetaFiles* const calls = files.get();
     MetaLayout meta(std::move(files));
     const bool was_used = !Read(kPartFiles[1]).empty();

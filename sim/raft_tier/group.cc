@@ -190,7 +190,8 @@ void Group::Step(Peer& peer, const raft::Input& input) {
 void Group::ShowStep(const Peer& peer, bool led, const raft::Output& output) {
   const std::string effects = ToText(output);
   for (const absl::string_view effect : absl::StrSplit(effects, '\n', absl::SkipEmpty()))
-    Show(peer, Timeline::Kind::kNote, [&] { return "  " + std::string(effect); });
+    Show(peer, Timeline::Kind::kNote,
+         [&] { return Concat("  ", ToText(peer.memory->role.role), ": ", effect); });
   const uint64_t term = peer.memory->role.term.value;
   if (peer.leads() && !led) {
     Show(peer, Timeline::Kind::kLeads, [&] { return Concat("leads term ", term); });

@@ -67,10 +67,23 @@ class SubtreeActor final : public Actor {
       send({.user = "eve"}, ns::GetContentSummary{snapshots ? home + "/.snapshot/s/top" : top});
     }
     if (snapshots) send(MasterGroup::Superuser(), ns::DeleteSnapshot{home, "s"});
+    if (dice->Percent(10)) Flood(cluster, top);
     send({.user = "eve"}, ns::Delete{top, true});
     while (!callers.empty()) Sleep(kSecond / 10);
     cluster.DeleteSnapshots(home);
     cluster.Require(ns::Delete{home, true});
+  }
+
+  // One user fills its queue of checks, and gives up on some. The others must still get replies.
+  static void Flood(const Production& cluster, const std::string& top) {
+    constexpr uint64_t kCalls = 300, kFirstHandle = UINT64_MAX / 2;
+    Process& leader = cluster.masters.AwaitLeader();
+    const ns::Caller mallory{.user = "mallory"};
+    for (uint64_t i = 0; i < kCalls; ++i) {
+      const node::CallHandle handle(kFirstHandle + i);
+      leader.Take(node::ClientCommand{handle, {1, mallory, {}, ns::Delete{top, true}}});
+    }
+    leader.Take(node::CancelCommands{{node::CallHandle(kFirstHandle + 1)}});
   }
 
   static void MakeOpenDirectory(const Production& cluster, const std::string& path) {

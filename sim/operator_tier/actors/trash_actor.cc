@@ -1,6 +1,7 @@
 #include <variant>
 
 #include "core/base/concat.h"
+#include "core/trash/checkpoint_name.h"
 #include "core/trash/trash_emptier.h"
 #include "sim/operator_tier/actors/actor.h"
 #include "sim/oracle/violation.h"
@@ -18,7 +19,9 @@ class TrashActor final : public Actor {
     for (const std::string& name : cluster.List(kActorHome)) {
       if (name != ".Trash" && dice->Percent(60)) MoveToTrash(cluster, name);
     }
-    if (dice->Percent(70)) AwaitEmptied(cluster);
+    if (!dice->Percent(70)) return;
+    if (moved_ % 3 == 0) BlockCheckpointNames(cluster);
+    AwaitEmptied(cluster);
   }
 
  private:
@@ -43,6 +46,15 @@ class TrashActor final : public Actor {
       last_moved_ = cluster.site.world->now();
       return cluster.Call(move).code == ns::Code::kOk;
     });
+  }
+
+  // The user has taken the names that the next checkpoint would get.
+  void BlockCheckpointNames(const Production& cluster) const {
+    for (int seconds = 0; seconds < 7; ++seconds) {
+      const absl::Time time = ReadClock(cluster) + absl::Seconds(seconds);
+      cluster.Require(
+          ns::Mkdirs{Concat(trash_, "/", trash::NameCheckpoint(time, absl::TimeZone()), "/own")});
+    }
   }
 
   void AwaitEmptied(const Production& cluster) const {

@@ -21,6 +21,9 @@ class TypoActor final : public Actor {
     leader.Take(node::ClientCommand{unanswered, {0, caller, {}, ns::Mkdirs{"/wrong-port"}}});
     leader.Take(node::ClientRead{unanswered, {0, caller, ns::GetFileInfo{"/"}}});
     Sleep(kSecond / 4);
+    if (!absl::IsNotFound(
+            cluster.Manager()->Drain("typo", true, cluster.site.world->now()).status()))
+      Violate("procedure", "the drain of a server that does not exist is not refused");
 
     if (cluster.List("/").contains("wrong-port"))
       Violate("files", "a call on the port of no namespace takes effect");

@@ -25,8 +25,11 @@ WayBack SufferOutage(Installation* in) {
 // The clone gets production's configuration, with or without the moment that it has loaded.
 void TryToWrite(Installation* in, Deployment* clone) {
   node::MirrorConfig config = in->mirror->config;
-  if (in->dice.Percent(50))
-    config.load_limits.target = clone->AwaitLeader().config().mirror.load_limits.target;
+  const mirror::RecoveryTarget targets[] = {
+      {}, {.position = 1}, clone->AwaitLeader().config().mirror.load_limits.target};
+  config.load_limits.target = targets[in->dice.Between(0, 2)];
+  if (clone->ManagerOf(clone->AwaitLeader().id())->ClaimVolumes(in->world->now()).value_or(false))
+    Violate("split-brain", "a clone claims the block store");
   clone->CutPower();
   clone->Configure(config, &in->mirror->service);
   clone->Start();

@@ -153,6 +153,11 @@ void MistypeSettings(Installation* in) {
     if (!in_force()) Violate("procedure", "one master's file weakens a setting of the cluster");
   }
   if (in->setup.second_volume) SwapPorts(in, &master);
+  if (in->Slips(" and turn Kerberos off")) {
+    in->cluster->AwaitRepaired();
+    wrong.mirror.load_limits.refuses_secured = true;
+    in->cluster->ExpectRefusal(master.id(), wrong);
+  }
   in->cluster->SetSettings(right, ports);
   Restart(in);
 }

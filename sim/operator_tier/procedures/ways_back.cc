@@ -27,6 +27,21 @@ void RecoverTo(Installation* in, const WayBack& moment) {
   in->Promote(in->LoadMoment(moment, /*clone=*/false));
 }
 
+// The first attempt would serve the files of a secured cluster to everybody.
+void RecoverUnsecured(Installation* in) {
+  node::MirrorConfig& config = in->mirror->config;
+  config.secured = true;
+  Restart(in);
+  in->production().Require(ns::Mkdirs{Concat("/secured-", in->world->now().value)});
+  in->book.AwaitSynced(in->cluster);
+  in->LoseMasters();
+  config.load_limits.refuses_secured = true;
+  if (in->book.Prepare(in->mirror, {}) != nullptr)
+    Violate("procedure", "masters without Kerberos load the mirror of a secured cluster");
+  config.load_limits.refuses_secured = false;
+  in->Promote(in->book.Load(in->mirror, {}));
+}
+
 }  // namespace
 
 void Restore(Installation* in) {
@@ -72,7 +87,9 @@ void RecoverWithLag(Installation* in) {
 
 // The files of the new masters may lack a line.
 void RecoverInAHurry(Installation* in) {
-  if (in->kind != MirrorKind::kBucket || !in->Slips(" without the retention")) return Recover(in);
+  if (in->kind != MirrorKind::kBucket) return Recover(in);
+  if (!in->Slips(" without the retention"))
+    return in->Slips(" without Kerberos") ? RecoverUnsecured(in) : Recover(in);
   Duration& retention = in->mirror->config.upload_limits.bucket.retention;
   retention = 0;
   Recover(in);
