@@ -16,7 +16,10 @@ std::optional<Violation> PlayScenario(const Scenario& scenario, Timeline* timeli
 
 std::string CheckScenario(const Scenario& scenario) {
   const std::optional<Violation> seen = PlayScenario(scenario, nullptr);
-  if (seen && seen->oracle != scenario.violates) return Concat(seen->oracle, ": ", seen->text);
+  if (seen && seen->oracle != scenario.violates) {
+    return Concat(seen->oracle, ": ", seen->text,
+                  scenario.violates.empty() ? "" : "; it should violate " + scenario.violates);
+  }
   if (!seen && !scenario.violates.empty()) return "it does not violate " + scenario.violates;
   if (NameOf(scenario.options.bugs).empty()) return "";
   Scenario fixed = {scenario.options, scenario.script};
