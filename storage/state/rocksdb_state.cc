@@ -18,6 +18,7 @@
 #include "rocksdb/filter_policy.h"
 #include "rocksdb/listener.h"
 #include "rocksdb/metadata.h"
+#include "rocksdb/perf_context.h"
 #include "rocksdb/rate_limiter.h"
 #include "rocksdb/sst_file_writer.h"
 #include "rocksdb/table.h"
@@ -137,28 +138,41 @@ void RemoveEmptyLogs(const StateFiles& io, const std::string& path) {
 
 class StateIterator : public kv::Iterator {
  public:
+  // Adds the tombstones and old versions that it steps over to `*skipped`, unless that is null.
   StateIterator(rocksdb::DB* db, std::string path, std::string_view lower, std::string_view upper,
-                uint64_t most_tombstones = 0)
-      : path_(std::move(path)), upper_(upper), upper_slice_(upper_) {
+                uint64_t* skipped, uint64_t most_tombstones = 0)
+      : path_(std::move(path)), upper_(upper), upper_slice_(upper_), skipped_(skipped) {
     rocksdb::ReadOptions read;
     read.max_skippable_internal_keys = most_tombstones;  // 0: no limit
     if (!upper_.empty()) read.iterate_upper_bound = &upper_slice_;
     iterator_.reset(db->NewIterator(read));
-    iterator_->Seek(ToSlice(lower));
+    Move([&] { iterator_->Seek(ToSlice(lower)); });
   }
   bool Valid() const override { return iterator_->Valid(); }
   void Next() override {
     CHECK(Valid());
-    iterator_->Next();
+    Move([this] { iterator_->Next(); });
   }
   std::string_view key() const override { return ToView(iterator_->key()); }
   std::string_view value() const override { return ToView(iterator_->value()); }
   absl::Status status() const override { return FromRocksdb(iterator_->status(), "scan", path_); }
 
  private:
+  uint64_t SkippedByThread() const {
+    return counters_->internal_delete_skipped_count + counters_->internal_key_skipped_count;
+  }
+  template <typename Step>
+  void Move(Step step) {
+    const uint64_t before = SkippedByThread();
+    step();
+    if (skipped_ != nullptr) *skipped_ += SkippedByThread() - before;
+  }
+
+  const rocksdb::PerfContext* const counters_ = rocksdb::get_perf_context();
   const std::string path_;
   const std::string upper_;
   const rocksdb::Slice upper_slice_;  // RocksDB keeps a pointer to it
+  uint64_t* const skipped_;
   std::unique_ptr<rocksdb::Iterator> iterator_;
 };
 
@@ -172,9 +186,13 @@ absl::Status FromRocksdb(const rocksdb::Status& status, const std::string& what,
 }
 
 RocksdbState::RocksdbState(const StateOptions& options, std::string path)
-    : options_(options), path_(std::move(path)), read_ahead_([this](std::string_view lower) {
-        return std::make_unique<StateIterator>(db_.get(), path_, lower, "", kMostTombstonesAhead);
-      }) {}
+    : options_(options),
+      path_(std::move(path)),
+      read_ahead_([this](std::string_view lower) {
+        return std::make_unique<StateIterator>(db_.get(), path_, lower, "", nullptr,
+                                               kMostTombstonesAhead);
+      }),
+      empty_ranges_(std::bind_front(&RocksdbState::ScanLayers, this)) {}
 
 absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOptions& options,
                                                                  const std::string& path,
@@ -253,6 +271,17 @@ absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* f
 
 std::unique_ptr<kv::Iterator> RocksdbState::Scan(std::string_view lower,
                                                  std::string_view upper) const {
+  {
+    // An empty range must not hide that the store has failed.
+    const std::lock_guard<std::mutex> lock(mutex_);
+    if (!failed_.ok()) return std::make_unique<FailedIterator>(failed_);
+  }
+  return empty_ranges_.Scan(lower, upper);
+}
+
+std::unique_ptr<kv::Iterator> RocksdbState::ScanLayers(std::string_view lower,
+                                                       std::string_view upper,
+                                                       uint64_t* skipped) const {
   std::vector<std::shared_ptr<const WriteBuffer>> buffers;
   uint64_t version = 0;
   {
@@ -265,12 +294,15 @@ std::unique_ptr<kv::Iterator> RocksdbState::Scan(std::string_view lower,
   }
   // RocksDB comes second. It may have ingested some of these buffers by now, which does no harm.
   std::unique_ptr<kv::Iterator> rows = read_ahead_.Scan(version, lower, upper);
-  if (rows == nullptr) rows = std::make_unique<StateIterator>(db_.get(), path_, lower, upper);
-  for (auto& buffer : buffers) rows = ScanThrough(std::move(buffer), std::move(rows), lower, upper);
+  if (rows == nullptr)
+    rows = std::make_unique<StateIterator>(db_.get(), path_, lower, upper, skipped);
+  for (auto& buffer : buffers)
+    rows = ScanThrough(std::move(buffer), std::move(rows), lower, upper, skipped);
   return rows;
 }
 
 absl::Status RocksdbState::Write(const kv::WriteBatch& batch) {
+  empty_ranges_.OnWrite(batch);
   std::unique_lock<std::mutex> lock(mutex_);
   changed_.wait(lock, [this] { return sealed_.size() <= kMostSealedBuffers || !failed_.ok(); });
   if (!failed_.ok()) return failed_;

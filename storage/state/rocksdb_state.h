@@ -20,6 +20,7 @@
 #include "core/kv/state_store.h"
 #include "core/kv/write_batch.h"
 #include "core/raft/types.h"
+#include "storage/state/empty_ranges.h"
 #include "storage/state/read_ahead.h"
 #include "storage/state/write_buffer.h"
 
@@ -108,6 +109,9 @@ class RocksdbState : public kv::StateStore {
  private:
   RocksdbState(const StateOptions& options, std::string path);
 
+  // Scans the write buffers and RocksDB: an EmptyRanges::Source.
+  std::unique_ptr<kv::Iterator> ScanLayers(std::string_view lower, std::string_view upper,
+                                           uint64_t* skipped) const;
   // Hands the open buffer to the writer, unless it is empty. REQUIRES: mutex_ is held.
   void Seal();
   // Returns when all batches so far are durable.
@@ -130,6 +134,7 @@ class RocksdbState : public kv::StateStore {
   // Of db_, whose rows change only by ingestion, so ingested_ is their version. Until that counts a
   // buffer, the buffer hides the rows that it changes.
   mutable ReadAhead read_ahead_;
+  mutable EmptyRanges empty_ranges_;
   // By first byte: the last key in the last buffer that had one. Only for the writer's thread.
   std::array<std::string, 256> last_keys_;
 

@@ -12,6 +12,7 @@
 #include "gtest/gtest.h"
 #include "rocksdb/env.h"
 #include "rocksdb/file_system.h"
+#include "rocksdb/perf_context.h"
 
 #include "core/kv/state_store.h"
 #include "core/kv/write_batch.h"
@@ -115,6 +116,26 @@ TEST_F(RocksdbStateTest, RowsThatWereReadAheadDoNotHideLaterChanges) {
     ASSERT_EQ(Get(key(i)), i < 1500 ? "nothing" : "old");
     ASSERT_EQ(state_->Scan(key(i), key(i + 1))->Valid(), i >= 1500);
   }
+}
+
+TEST_F(RocksdbStateTest, OnlyTheFirstScanStepsOverTheTombstonesOfAFile) {
+  constexpr uint64_t kRows = 1000;
+  const auto key = [](uint64_t i) { return "directory-" + std::to_string(kRows + i); };
+  ASSERT_TRUE(Put(key(kRows), "stays").ok());
+  ASSERT_TRUE(state_->Flush().ok());
+  kv::WriteBatch batch;
+  for (uint64_t i = 0; i < kRows; ++i) batch.Delete(key(i));
+  ASSERT_TRUE(state_->Write(batch).ok());
+  ASSERT_TRUE(state_->Flush().ok());
+  const auto tombstones_before = [&](const std::string& first) {
+    rocksdb::get_perf_context()->Reset();
+    EXPECT_EQ(state_->Scan("d", "e")->key(), first);
+    return rocksdb::get_perf_context()->internal_delete_skipped_count;
+  };
+  EXPECT_GE(tombstones_before(key(kRows)), kRows);
+  EXPECT_EQ(tombstones_before(key(kRows)), 0);
+  ASSERT_TRUE(Put(key(500), "new").ok());
+  EXPECT_EQ(tombstones_before(key(500)), 1) << "that of the row itself";
 }
 
 TEST_F(RocksdbStateTest, AfterAFailedWriteNobodyReadsTheStateBeforeIt) {

@@ -145,14 +145,20 @@ void WriteBuffer::Cursor::LeaveEndOfTree() {
 
 std::unique_ptr<kv::Iterator> ScanThrough(std::shared_ptr<const WriteBuffer> buffer,
                                           std::unique_ptr<kv::Iterator> below,
-                                          std::string_view lower, std::string_view upper) {
+                                          std::string_view lower, std::string_view upper,
+                                          uint64_t* passed) {
   struct OwningCursor : WriteBuffer::Cursor {
+    void Next() {
+      ++*passed;
+      Cursor::Next();
+    }
     std::shared_ptr<const WriteBuffer> buffer;
+    uint64_t* passed;
   };
   const WriteBuffer::Cursor cursor(buffer.get(), lower);
   if (!cursor.Valid() || (!upper.empty() && cursor.change().key >= upper)) return below;
   return std::make_unique<kv::MergedIterator<OwningCursor>>(
-      std::move(below), OwningCursor{cursor, std::move(buffer)}, upper);
+      std::move(below), OwningCursor{cursor, std::move(buffer), passed}, upper);
 }
 
 }  // namespace jfs::storage

@@ -91,10 +91,12 @@ class WriteBuffer {
 };
 
 // Returns the rows of `below` as they are after the changes of `buffer`. `below` is a scan from
-// `lower` to `upper`. REQUIRES: Add is not called while the result is used.
+// `lower` to `upper`. Each change that the result passes adds 1 to `*passed`.
+// REQUIRES: Add is not called while the result is used.
 std::unique_ptr<kv::Iterator> ScanThrough(std::shared_ptr<const WriteBuffer> buffer,
                                           std::unique_ptr<kv::Iterator> below,
-                                          std::string_view lower, std::string_view upper);
+                                          std::string_view lower, std::string_view upper,
+                                          uint64_t* passed);
 
 }  // namespace jfs::storage
 

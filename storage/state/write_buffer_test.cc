@@ -75,7 +75,8 @@ TEST(WriteBufferTest, ShowsWhatAMapWouldShow) {
 
       if (random.Chance(2, 3)) continue;
       buffer->Sort();
-      ASSERT_EQ(Collect(ScanThrough(buffer, below.Scan(lower, upper), lower, upper)),
+      uint64_t passed = 0;
+      ASSERT_EQ(Collect(ScanThrough(buffer, below.Scan(lower, upper), lower, upper, &passed)),
                 Collect(expected.Scan(lower, upper)))
           << "seed " << seed << ", step " << step;
     }
