@@ -538,7 +538,18 @@ Namespace::SnapshotStatus Namespace::snapshots() const {
   return status;
 }
 
-uint64_t Namespace::snapshot_weight() const { return impl_->state().snapshots.thousands(); }
+uint64_t Namespace::SnapshotWeightOf(const Operation& operation) const {
+  constexpr uint64_t kCapturesPerCommand = 4;
+  const SnapshotTable& table = impl_->state().snapshots;
+  // A deletion reads the captures of a block once, but these can be repeated.
+  const bool repeats = std::holds_alternative<Append>(operation) ||
+                       std::holds_alternative<Truncate>(operation) ||
+                       std::holds_alternative<UpdatePipeline>(operation);
+  const auto captures =
+      std::min<uint64_t>({table.header().captures + table.header().stored_captures, table.size(),
+                          1000 * (table.thousands() + 1)});
+  return table.thousands() + (repeats ? captures / kCapturesPerCommand : 0);
+}
 
 bool Namespace::HasSnapshot(SnapshotId id) const {
   return impl_->state().snapshots.Find(id) != nullptr;

@@ -166,9 +166,9 @@ class Namespace {
     uint64_t schedules = 0;
   };
   SnapshotStatus snapshots() const;
-  // Returns how many usual commands any command can cost in addition, because its path may have as
-  // many ranges as a directory has snapshots. It is 0 unless one has thousands.
-  uint64_t snapshot_weight() const;
+  // Returns how many usual commands this one can cost in addition: its path may have as many ranges
+  // as a directory has snapshots, and its block as many captures.
+  uint64_t SnapshotWeightOf(const Operation& operation) const;
   bool HasSnapshot(SnapshotId id) const;
   struct DueSchedule {
     InodeId root = 0;

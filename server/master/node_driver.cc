@@ -236,7 +236,6 @@ void NodeDriver::Submit(ns::Command command, CallContext context, Done done) {
   node::ClientCommand input =
       calls_.Add(net::EventLoop::Now(), std::move(command), context, std::move(done));
   if (context.internal || context.paced) return inputs_.push_back(std::move(input));
-  if (state() != nullptr) write_shares_.set_extra_weight(state()->snapshot_weight());
   write_shares_.Add(std::move(input), &inputs_);
 }
 

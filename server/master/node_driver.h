@@ -145,7 +145,9 @@ class NodeDriver final : public NodeClient,
   const std::shared_ptr<net::MasterList> announced_ =
       std::make_shared<net::MasterList>(std::vector<net::HostPort>());
   OpenCalls calls_;
-  WriteShares write_shares_;
+  WriteShares write_shares_{[this](const ns::Operation& operation) {
+    return state() == nullptr ? 0 : state()->SnapshotWeightOf(operation);
+  }};
   net::StallDetector stalls_{net::EventLoop::Now()};
   Micros deadline_;  // of the next step without inputs
   net::EventLoop::TimerId timer_;

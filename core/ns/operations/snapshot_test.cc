@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -149,6 +150,24 @@ TEST_F(SnapshotTest, IdleOpenFileIsNotUploadedAgain) {
   EXPECT_TRUE(FileIn("b").last_block->object.exists());
   EXPECT_EQ(Kept().bytes, 100u);
   EXPECT_EQ(Garbage(), 0u);
+}
+
+TEST_F(SnapshotTest, CapturesCountAsWork) {
+  constexpr int kFiles = 10, kSnapshots = 400;
+  world_.Make("/d/open/");
+  std::vector<StoreBlock> reports;
+  for (int i = 0; i < kFiles; ++i) {
+    OpenAndSync();
+    Do(Rename{"/d/f", absl::StrCat("/d/open/", i)});
+    reports.push_back({file_, block_.id, block_.generation_stamp, Upload(100)});
+  }
+  for (int i = 0; i < kSnapshots; ++i) Take(absl::StrCat(i));
+  EXPECT_EQ(world_.ns().SnapshotWeightOf(UpdatePipeline{}), kSnapshots / 4);
+  EXPECT_EQ(world_.ns().SnapshotWeightOf(Mkdirs{}), 0u);
+
+  for (const StoreBlock& report : reports) Do(report);
+  Do(Delete{"/d/open"});
+  EXPECT_GE(world_.FinishAllDeletes(100), kFiles);
 }
 
 TEST_F(SnapshotTest, CaptureOfAGrowingFileContinuesTheLastOne) {
@@ -330,7 +349,7 @@ TEST_F(SnapshotTest, OneDirectoryLeavesSnapshotsForTheOthers) {
   int taken = 0;
   while (world_.Run(CreateSnapshot{"/d", absl::StrCat(taken)}).code == Code::kOk) ++taken;
   EXPECT_EQ(taken, 32'768);
-  EXPECT_EQ(world_.ns().snapshot_weight(), 32u);
+  EXPECT_EQ(world_.ns().SnapshotWeightOf(Truncate{}), 32u);
   EXPECT_EQ(world_.Run(ScheduleSnapshots{"/d", {1, 32'768}}).code, Code::kUnfitSchedule);
   Do(AllowSnapshots{"/out"});
   Do(CreateSnapshot{"/out", "a"});

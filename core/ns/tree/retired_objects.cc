@@ -117,6 +117,7 @@ absl::StatusOr<SnapshotSet> FileHistory::FindExtent(uint64_t index, BlockId bloc
   // An earlier snapshot can have got it for the bytes that were not stored then.
   JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures,
                        ReadCaptures(tx_->state(), tx_->view(), block, /*stored=*/true));
+  captures_read_ += captures.size();
   for (const Capture& capture : captures) {
     if (capture.block.object.HasExtent(stamp))
       found.push_back({table.Find(capture.snapshot)->root, capture.snapshot, capture.snapshot});

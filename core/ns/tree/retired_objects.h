@@ -25,6 +25,9 @@ class FileHistory {
   // Each of its ranges has a snapshot.
   const SnapshotSet& snapshot_set() const { return snapshot_set_; }
 
+  // How many captures RetireObject has read. Each snapshot can have one.
+  uint64_t captures_read() const { return captures_read_; }
+
   // Takes the extents of its object from block `index`, except those that `successor` has.
   void RetireObject(uint64_t index, const Block& block, const Object& successor = {});
 
@@ -38,6 +41,7 @@ class FileHistory {
   const InodeId file_id_;
   const uint32_t replication_;
   std::map<SnapshotId, FileRecord> records_;  // those that were read, without their traces
+  uint64_t captures_read_ = 0;
 };
 
 // Makes garbage of the last extent of an object that no live file has, unless snapshots keep it. It

@@ -88,10 +88,16 @@ void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
                              &tx->rows());
 }
 
+// Returns for how many rows the captures count that were read for this file.
+uint64_t EffortOf(const State& state, const FileHistory& history) {
+  constexpr uint64_t kCapturesPerRow = 8;
+  return state.HasVersion(kVersion050) ? history.captures_read() / kCapturesPerRow : 0;
+}
+
 // Ends the lease of a file whose entry was removed, and removes its other rows or marks them for
-// it.
-void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
-                 const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
+// it. Returns the effort of its captures.
+uint64_t ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
+                     const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
   const SnapshotSet snapshot_set = tx->SnapshotSetOf(parent, file);
   tx->RemoveTreeRow(snapshot_set, FilePlaceKey(file.id), PlaceOf(parent->id, name));
   tx->Fail(tx->kept().KeepNames(snapshot_set, {.files = 1}));
@@ -99,14 +105,15 @@ void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name
   const auto unfinished = tx->state().migration.Find(tx->view(), file.id);
   tx->Fail(unfinished.status());
   if (unfinished.ok()) tx->state().migration.Put(file.id, *unfinished, {}, &tx->rows());
+  FileHistory history(tx, snapshot_set, file.id, file.replication);
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
-    FileHistory history(tx, snapshot_set, file.id, file.replication);
     for (size_t i = 0; i < file.inline_blocks.size(); ++i)
       history.RetireObject(i, file.inline_blocks[i]);
   }
   const bool block_rows = blocks == Blocks::kRemoved && file.block_count > kInlineBlocks;
   if (block_rows || file.xattr_count > 0)
     PutPendingDelete(tx, file.id, {.snapshot_set = snapshot_set, .replication = file.replication});
+  return EffortOf(tx->state(), history);
 }
 
 // Removes at most *left rows whose keys start with `prefix`, and subtracts their number from *left.
@@ -133,7 +140,7 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteR
     history.RetireObject(index, block);
     tx->RemoveTreeRow(history.snapshot_set(), row.key, row.value);
   }
-  *left -= rows.size();
+  *left -= std::min(*left, rows.size() + EffortOf(tx->state(), history));
   return absl::OkStatus();
 }
 
@@ -166,6 +173,8 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
   JFS_ASSIGN_OR_RETURN(const auto rows,
                        CopyRows(tx->view(), lower, EndOf(entries), (*left + effort - 1) / effort));
   for (const CopiedRow& row : rows) {
+    if (*left == 0) break;
+    *left -= std::min(*left, effort);
     EntryRecord entry;
     InodeId parent = 0;
     std::string_view name;
@@ -175,7 +184,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     tx->RemoveTreeRow(snapshot_set, row.key, row.value);
     progress.cursor = std::string(name);
     if (entry.type == FileType::kFile) {
-      ReleaseFile(tx, directory, name, entry.file);
+      *left -= std::min(*left, ReleaseFile(tx, directory, name, entry.file));
       continue;
     }
     JFS_ASSIGN_OR_RETURN(Directory* const child,
@@ -183,7 +192,6 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     Relink(tx, child);
     PutPendingDelete(tx, child->id, {.directory = true});
   }
-  *left -= std::min<uint64_t>(*left, rows.size() * effort);
   if (*left > 0 && directory->features().xattr_count > 0) {
     JFS_RETURN_IF_ERROR(RemoveRows(tx, snapshot_set, XAttrsOf(id), left));
   }

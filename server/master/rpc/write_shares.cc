@@ -13,7 +13,8 @@ void WriteShares::Add(node::ClientCommand command, std::vector<node::Input>* inp
 
 void WriteShares::Pass(Shares::value_type* user, node::ClientCommand command,
                        std::vector<node::Input>* inputs) {
-  const uint64_t weight = node::WeightOf(command.command.operation) + extra_weight_;
+  const ns::Operation& operation = command.command.operation;
+  const uint64_t weight = node::WeightOf(operation) + extra_weight_(operation);
   user->second.weight += weight;
   in_flight_.emplace(command.call.value, InFlight{user, weight});
   inputs->push_back(std::move(command));

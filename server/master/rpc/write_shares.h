@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -19,8 +21,11 @@ using node::kWriteShare;
 // Keeps each user's commands in flight within kWriteShare. The others wait here, in order.
 class WriteShares {
  public:
-  // Adds this to the weight of each later command.
-  void set_extra_weight(uint64_t weight) { extra_weight_ = weight; }
+  // Returns what the present state adds to the weight of a command.
+  using ExtraWeight = std::function<uint64_t(const ns::Operation&)>;
+
+  explicit WriteShares(ExtraWeight extra_weight) : extra_weight_(std::move(extra_weight)) {}
+
   // Appends the command to `inputs`, now or in a later call of OnReply.
   void Add(node::ClientCommand command, std::vector<node::Input>* inputs);
   // Call it for every reply of the node.
@@ -42,7 +47,7 @@ class WriteShares {
   void Pass(Shares::value_type* user, node::ClientCommand command,
             std::vector<node::Input>* inputs);
 
-  uint64_t extra_weight_ = 0;
+  const ExtraWeight extra_weight_;
   Shares shares_;                                      // of users with commands in flight
   absl::flat_hash_map<uint64_t, InFlight> in_flight_;  // by call
 };

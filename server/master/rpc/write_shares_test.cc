@@ -26,7 +26,8 @@ class WriteSharesTest : public testing::Test {
     return calls;
   }
 
-  WriteShares shares_;
+  uint64_t extra_weight_ = 0;
+  WriteShares shares_{[this](const ns::Operation&) { return extra_weight_; }};
   std::vector<node::Input> inputs_;
 };
 
@@ -41,7 +42,7 @@ TEST_F(WriteSharesTest, AUserBeyondHisShareWaitsAlone) {
 }
 
 TEST_F(WriteSharesTest, AnExpensiveStateMakesAllCommandsHeavier) {
-  shares_.set_extra_weight(31);
+  extra_weight_ = 31;
   for (uint64_t call = 1; call <= kWriteShare; ++call) Add(call, "alice", ns::Delete{"/f"});
   EXPECT_EQ(TakePassed().size(), kWriteShare / 32);
 }
