@@ -20,6 +20,9 @@
 // HDFS's.
 namespace jfs::blocks {
 
+// Clients see one storage on each server. Its id is this, followed by the server's.
+inline constexpr char kStorageIdPrefix[] = "DS-";
+
 // What a client or another server asks for when it connects.
 struct WriteOperation {
   WriteRequest request;
@@ -28,7 +31,7 @@ struct WriteOperation {
   uint64_t size_hint = 0;  // how large the block may become
   size_t targets = 0;      // servers downstream
   bool forwarded = false;  // the packets come from another server
-  // Of a transfer: the id of the server that it is meant for. Empty if its source does not say.
+  // The id of the server that it is meant for. Empty if the sender does not say.
   std::string target_id = {};
 
   // Returns whether the client may send its packets to each server of the pipeline by itself, as

@@ -146,10 +146,13 @@ class WriteSetup {
   }
 
   bool IsMeant(const std::string& server) const {
-    if (request_.stage == WriteStage::kTransfer)
-      return operation_.target_id.empty() || operation_.target_id == server;
-    return !known_.has_value() || context_.replicas->KnowsHistory(request_.generation_stamp) ||
-           std::ranges::count(ns::ServersIn(known_->writers), server) > 0;
+    if (!operation_.target_id.empty()) return operation_.target_id == server;
+    if (request_.stage == WriteStage::kTransfer || !known_.has_value()) return true;
+    if (std::ranges::count(ns::ServersIn(known_->writers), server) > 0) return true;
+    // The masters hear of a replacement only after it has accepted. It joins at the end.
+    const bool may_replace = request_.stage != WriteStage::kCreate &&
+                             (request_.stage != WriteStage::kAppend || operation_.forwarded);
+    return may_replace && context_.replicas->KnowsHistory(request_.generation_stamp);
   }
 
   // An append after a truncation puts other bytes in the place of earlier ones. The object with
@@ -182,8 +185,9 @@ class WriteSetup {
   }
 
   absl::Status Decide(const std::optional<Replica>& replica) {
-    // Most blocks begin without a call to the masters.
+    // Most blocks begin without a call to the masters. IsMeant needs them if no server is named.
     const bool fresh = request_.stage == WriteStage::kCreate && !replica.has_value() &&
+                       !operation_.target_id.empty() &&
                        !context_.replicas->MayHaveEnded(request_.block, request_.generation_stamp);
     if (!fresh && !IsCurrent(replica)) JFS_RETURN_IF_ERROR(AskMasters());
     plan_ = PlanWrite(request_, IsCurrent(replica) ? &replica->block : nullptr,

@@ -204,7 +204,7 @@ TEST_F(BadClientsTest, UnknownBlocks) {
 
 // The client gets a message, and no promise of data that never comes.
 TEST_F(BadClientsTest, ABlockThatTheStoreHasLost) {
-  const ClientBlock block = Write(RandomBytes(3 << 20, 1));
+  ClientBlock block = Write(RandomBytes(3 << 20, 1));
   const std::string path = server().ObjectPath(block.id, block.object.volume, block.object.stamp);
   const std::string name = std::filesystem::path(path).filename();
   std::filesystem::resize_file(path, 1000);
@@ -212,6 +212,7 @@ TEST_F(BadClientsTest, ABlockThatTheStoreHasLost) {
   std::filesystem::remove(path);
   EXPECT_THAT(Refusal(ReadRequest(block, 0, 10)), HasSubstr(name));
   EXPECT_THAT(Refusal(ChecksumRequest(block, 10, transfer::DigestType::kMd5)), HasSubstr(name));
+  server().Reopen(&block);
   EXPECT_THAT(Refusal(WriteRequest(block, WriteStage::kAppend)), HasSubstr(name));
 }
 

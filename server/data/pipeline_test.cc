@@ -110,6 +110,18 @@ TEST_F(PipelineTest, ThreeServersWriteABlock) {
       [&] { return FilesIn(second_.staging_path()) == 0 && FilesIn(third.staging_path()) == 0; }));
 }
 
+// As if the second server had taken the address of the first, which the masters have chosen.
+TEST_F(PipelineTest, AServerRefusesABlockThatIsMeantForAnother) {
+  for (const std::string& named : {first_.id(), std::string()}) {
+    transfer::WriteBlock request = WriteRequest(first_.NewBlock(), WriteStage::kCreate);
+    request.target_id = named;
+    const auto refused = DataClient(second_.data_port()).Begin(request);
+    ASSERT_TRUE(refused.ok()) << refused.status();
+    EXPECT_EQ(refused->message, "this data server is not in the pipeline of the block");
+    EXPECT_EQ(BlockWriting(first_.data_port(), request).Begin(), absl::OkStatus());
+  }
+}
+
 // A large block goes to the store while it is written, but only once.
 TEST_F(PipelineTest, OnlyTheFirstServerUploads) {
   const std::string data = RandomBytes(10 << 20, 4);

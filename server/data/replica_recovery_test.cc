@@ -97,7 +97,9 @@ TEST_F(ReplicaRecoveryTest, ACorruptReplicaDoesNotReplaceAGoodOne) {
   const std::string data = RandomBytes(3000, 1);
   const ClientBlock two = server_.NewBlock(), alone = server_.NewBlock();
   for (const auto& [server, block] : {std::pair(&server_, two), {&other, two}, {&server_, alone}}) {
-    BlockWriting writing(server->data_port(), WriteRequest(block, WriteStage::kCreate));
+    transfer::WriteBlock request = WriteRequest(block, WriteStage::kCreate);
+    request.target_id = server->id();
+    BlockWriting writing(server->data_port(), request);
     ASSERT_EQ(writing.Begin(), absl::OkStatus());
     ASSERT_EQ(writing.Write(data, /*sync=*/true), absl::OkStatus());
   }

@@ -79,8 +79,11 @@ bool BlockStreamer::Connect(WriteStage stage, uint64_t new_stamp) {
   const std::vector<std::string>& servers = job_.servers;
   for (size_t i = 0; i < (job_.fan_out ? servers.size() : 1); ++i) {
     const auto targets = job_.fan_out ? servers.end() : servers.begin() + 1;
+    blocks::WriteOperation operation = OperationOf(stage, new_stamp);
+    // Java's client names the first server, and HBase's does not.
+    if (!job_.fan_out) operation.target_id = servers[i];
     pipes_.push_back(site_->servers.at(servers[i])
-                         ->Connect(OperationOf(stage, new_stamp), {targets, servers.end()},
+                         ->Connect(operation, {targets, servers.end()},
                                    /*transfer=*/false, timeout(), nullptr));
     const Pipe::Answer answer = pipes_.back()->AwaitAnswer();
     if (answer.status.ok()) continue;

@@ -87,7 +87,7 @@ class DataServer::Connection final : public blocks::Upstream {
     next.request = request;
     next.forwarded = true;
     next.sums = sums;
-    if (request.stage == blocks::WriteStage::kTransfer) next.target_id = targets_.front();
+    next.target_id = targets_.front();
     std::unique_ptr<Pipe> pipe = server_->site_->servers.at(targets_.front())
                                      ->Connect(next, {targets_.begin() + 1, targets_.end()},
                                                /*transfer=*/false, timeout, server_);

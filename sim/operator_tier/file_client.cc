@@ -35,7 +35,10 @@ absl::StatusOr<std::string> ReadFromAnyServer(const Site& site, const blocks::Lo
     return "";
   absl::StatusOr<std::string> read = absl::UnavailableError("its block has no location");
   std::vector<DataServer*> servers;
-  for (const auto& info : file.last->servers) servers.push_back(site.servers.at(info->id));
+  for (const auto& info : file.last->servers) {
+    // A master may still know the servers of another site, which this client cannot reach.
+    if (site.servers.contains(info->id)) servers.push_back(site.servers.at(info->id));
+  }
   for (DataServer* const server : servers) {
     read = ReadLastBlock(server, file, bytes);
     if (read.ok()) return read;
@@ -86,6 +89,7 @@ absl::StatusOr<FileClient::Output> FileClient::Append(const std::string& path) {
 }
 
 void FileClient::SetPipeline(const std::string& servers, Output* out) const {
+  Trace("get the pipeline " + servers);
   out->servers = servers;
   out->staging.since = site_->world->now();
   for (const std::string& id : ns::ServersIn(servers))
@@ -122,6 +126,8 @@ absl::Status FileClient::Connect(const blocks::BlockManager& manager, blocks::Wr
   out->operation = operation;
   const std::vector<std::string> servers = ns::ServersIn(out->servers);
   if (servers.empty()) return absl::UnavailableError("no data server is ready");
+  // Java's client names the first server, and others do not.
+  if (block.id % 4 != 0) operation.target_id = servers.front();
   out->pipe = site_->servers.at(servers.front())
                   ->Connect(operation, {servers.begin() + 1, servers.end()}, /*transfer=*/false,
                             kFileTimeout, nullptr);

@@ -136,7 +136,8 @@ absl::Status WritePipeline::Connect(Stage stage, uint64_t new_stamp) {
                           .stage = stage,
                           .latest_generation_stamp = new_stamp,
                           .size_hint = file_->block_size,
-                          .targets = TargetsOf(block_)});
+                          .targets = TargetsOf(block_),
+                          .target_id = block_.locs(0).id().datanodeuuid()});
 }
 
 size_t WritePipeline::FailedServer() const {

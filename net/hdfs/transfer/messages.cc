@@ -7,6 +7,7 @@
 #include "core/base/codec.h"
 #include "core/base/overload.h"
 #include "core/blocks/packet.h"
+#include "core/blocks/pipeline.h"
 #include "net/hdfs/delimited.h"
 #include "net/hdfs/proto/data_transfer.pb.h"
 
@@ -64,7 +65,7 @@ void AppendWrite(const WriteBlock& write, std::string* out) {
       static_cast<ChecksumTypeProto>(write.checksum.type));
   message.mutable_requestedchecksum()->set_bytesperchecksum(write.checksum.chunk_bytes);
   FillHints(write.caching, message.mutable_cachingstrategy());
-  if (!write.target_id.empty()) message.set_storageid(write.target_id);
+  if (!write.target_id.empty()) message.set_storageid(blocks::kStorageIdPrefix + write.target_id);
   if (write.start > 0) {
     message.set_firstoffset(write.start);
     message.set_blockcrc32c(write.crc32c);

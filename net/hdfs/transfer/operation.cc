@@ -4,10 +4,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/strip.h"
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/pipeline.h"
 #include "net/hdfs/delimited.h"
 #include "net/hdfs/proto/data_transfer.pb.h"
 
@@ -77,7 +79,7 @@ absl::StatusOr<bool> TakeWrite(std::string_view* in, Operation* operation) {
   write.caching = HintsOf(message.cachingstrategy());
   write.start = message.firstoffset();
   write.crc32c = write.start > 0 ? message.blockcrc32c() : 0;
-  if (write.stage == WriteStage::kTransferOpen) write.target_id = message.storageid();
+  write.target_id = std::string(absl::StripPrefix(message.storageid(), blocks::kStorageIdPrefix));
   return true;
 }
 

@@ -126,11 +126,11 @@ absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
   next.targets.erase(next.targets.begin());
   next.forwarded = true;
   next.checksum = sums;
+  next.target_id = IdOf(target);
   if (request.stage == blocks::WriteStage::kTransfer) {
     next.stage = transfer::WriteStage::kTransferOpen;
     next.start = request.start;
     next.crc32c = request.crc32c;
-    next.target_id = IdOf(target);
   }
   const absl::StatusOr<transfer::Answer> answer = connection->Begin(next);
   // The target is not at fault if this server ends.

@@ -3,6 +3,7 @@
 #include "core/base/concat.h"
 #include "core/block_manager/file_locator.h"
 #include "core/blocks/block_token.h"
+#include "core/blocks/pipeline.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
@@ -26,7 +27,9 @@ void FillBlock(const ServiceFacts& facts, const ns::Block& in, uint64_t offset,
 
 }  // namespace
 
-std::string StorageIdOf(std::string_view server) { return Concat("DS-", server); }
+std::string StorageIdOf(std::string_view server) {
+  return Concat(blocks::kStorageIdPrefix, server);
+}
 
 void FillServer(const blocks::DataServerInfo& in, DatanodeInfoProto* out) {
   DatanodeIDProto* id = out->mutable_id();
