@@ -241,6 +241,7 @@ absl::Status DataServer::StartTasks() {
 }
 
 void DataServer::SendHeartbeat(blocks::DataServerInfo self) {
+  constexpr uint64_t kHeartbeats = 203;  // as the target of a fault
   if (chooser_ == nullptr) return masters()->Heartbeat(self);
   self.predecessors = predecessors_.ids();
   blocks::CacheReports& reports = node_->context().cache->reports();
@@ -248,8 +249,12 @@ void DataServer::SendHeartbeat(blocks::DataServerInfo self) {
   for (const net::HostPort& address : client_->list()->addresses(/*with_removed=*/true)) {
     const uint64_t master = HashCombine(Hash64(address.host), address.port);
     const blocks::CacheReport cached = reports.Take(master);
+    const bool dropped = site_->world->Fault(
+        FaultKind::kNetDrop, DecisionKey::Of(number_, master, Now().value), {1, 20}, kHeartbeats);
+    if (dropped) Trace("loses a heartbeat");
     const std::optional<HeartbeatResponse> response =
-        Now() < cut_off_until_ ? std::nullopt : site_->network->Heartbeat(address, self, cached);
+        dropped || Now() < cut_off_until_ ? std::nullopt
+                                          : site_->network->Heartbeat(address, self, cached);
     reports.Finish(master, response.has_value() && response->cache_accepted);
     if (!response.has_value()) continue;
     client_->list()->Learn(response->announced, /*served=*/true);
