@@ -166,7 +166,7 @@ TEST_F(SnapshotTest, CapturesCountAsWork) {
   EXPECT_EQ(world_.ns().SnapshotWeightOf(Mkdirs{}), 0u);
 
   for (const StoreBlock& report : reports) Do(report);
-  Do(Delete{"/d/open"});
+  Do(Delete{"/d/open", /*recursive=*/true});
   EXPECT_GE(world_.FinishAllDeletes(100), kFiles);
 }
 
