@@ -43,6 +43,8 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   if (!replica.ok()) block->corrupt = true;
   const Disposal disposal = authority.Dispose(*block, known, needs_room);
   if (disposal.action == Action::kKeep) return absl::OkStatus();
+  if (authority.MayRemoveReplica(block->generation_stamp))
+    JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
   // Preserving cuts a corrupt replica, all of which an operator may need.
   const bool quarantines = disposal.action == Action::kQuarantine;
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {

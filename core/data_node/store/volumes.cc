@@ -65,6 +65,14 @@ ObservedPosition ObservedPositionOf(MasterState master_state, const ns::VolumeLi
   return master_state.observed_position();
 }
 
+// REQUIRES: the list was requested after `before` was seen.
+bool IsRolledBack(const SeenPosition& before, const MasterState& master_state,
+                  const ns::VolumeList& list) {
+  return master_state.cluster() == Owner{before.branch, before.position.lineage()} &&
+         !DescendsFrom({before.position, before.last_stamp}, ObservedPositionOf(master_state, list),
+                       list.gaps);
+}
+
 }  // namespace
 
 Volumes::Volumes(Env* env, DiskHealth* disks, MasterLink* masters, std::vector<StoreConfig> stores,
@@ -294,6 +302,16 @@ Authority Volumes::AuthorityOf(const MasterState& master_state, uint32_t volume)
           ready_.ok() && present_ && master_state.cluster() == self_, bugs_};
 }
 
+absl::Status Volumes::CheckNoRollback(const Owner& cluster) {
+  const SeenPosition before = seen();
+  MasterState master_state;
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
+                       masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &master_state));
+  return IsRolledBack(before, master_state, list)
+             ? absl::FailedPreconditionError("the masters have gone back")
+             : absl::OkStatus();
+}
+
 absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {
   const MonitorLock refreshing(*refreshing_);
   JFS_ASSIGN_OR_RETURN(Volume* const volume, Numbered(claim.volume));
@@ -333,10 +351,7 @@ absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
     link.Tell(ns::Supersede{list.epoch}).IgnoreError();
     return Rank::kOther;
   }
-  const bool outdated = master_state.cluster() == Owner{before.branch, before.position.lineage()} &&
-                        !DescendsFrom({before.position, before.last_stamp},
-                                      ObservedPositionOf(master_state, list), list.gaps);
-  return outdated ? Rank::kOther : rank;
+  return IsRolledBack(before, master_state, list) ? Rank::kOther : rank;
 }
 
 absl::Status Volumes::ready() const {

@@ -44,6 +44,9 @@ class Volumes {
   // Returns the deletions that a response with `master_state` permits in a volume, as of the last
   // Refresh.
   Authority AuthorityOf(const MasterState& master_state, uint32_t volume) const;
+  // Asks that cluster whether it still has the history that this server has seen. Between a
+  // rollback and the next Refresh, its new writes can overtake the position of seen().
+  absl::Status CheckNoRollback(const Owner& cluster);
 
   // OK if clients can be served: all volumes are open, and the masters were those of this server's
   // cluster when they last answered. A store that fails later does not change that.
