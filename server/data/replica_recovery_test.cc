@@ -1,8 +1,10 @@
 #include "core/data_node/maintenance/replica_recovery.h"
 
+#include <chrono>
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <thread>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -129,6 +131,30 @@ TEST_F(ReplicaRecoveryTest, ALateReplicaGoesToLostAndFound) {
     return heartbeat.lost_and_found == 1 && heartbeat.open_blocks == 1;
   }));
   EXPECT_TRUE(std::filesystem::exists(server_.ReplicaPath(open)));
+}
+
+// Their position has not fallen, and they deny the block before the server's next refresh.
+TEST_F(ReplicaRecoveryTest, MastersThatWereJustRolledBackCostNoReplica) {
+  const ClientBlock block = Leave("acknowledged");
+  const std::string path = server_.ReplicaPath(block);
+  FakeMasters& masters = server_.masters();
+  server_.Kill();
+  masters.SetLastStamp(9000);
+  server_.config().node.cleanup_interval = 50 * kMillisecond;
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+
+  masters.Hold("listVolumes");
+  masters.SetLastStamp(8000);
+  masters.SetBlock({.block = {.id = block.id}});
+  // Time for a wrong removal. A slow machine makes the test weaker, not wrong.
+  std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  masters.Allow("listVolumes");
+  const size_t asked = masters.calls("findBlock");
+  EXPECT_TRUE(Eventually([&] { return masters.calls("findBlock") >= asked + 2; }));
+  EXPECT_TRUE(std::filesystem::exists(path));
+
+  masters.SetLastStamp(9000);
+  EXPECT_TRUE(Eventually([&] { return !std::filesystem::exists(path); }));
 }
 
 // This server was lost while it wrote the block, and the writer went on with another one. Then an

@@ -112,6 +112,11 @@ uint64_t FakeMasters::NewStamp() {
   return std::exchange(next_stamp_, next_stamp_ + 101);
 }
 
+void FakeMasters::SetLastStamp(uint64_t stamp) {
+  const std::lock_guard lock(mutex_);
+  last_stamp_ = stamp;
+}
+
 void FakeMasters::SetBlock(const ns::BlockState& state) {
   const std::lock_guard lock(mutex_);
   blocks_[state.block.id] = state;
@@ -186,9 +191,11 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
 }
 
 ns::Value FakeMasters::Do(const ns::ListVolumes& /*call*/) {
-  return ns::VolumeList{
+  ns::VolumeList list{
       volumes_,
       {{kNamespaceName, kNamespace}, {kFormerName, kNamespace}, {"a", 11}, {"b", 12}, {"c", 13}}};
+  list.last_stamp = last_stamp_;
+  return list;
 }
 
 ns::Value FakeMasters::Do(const ns::OpenVolume& call) {

@@ -70,6 +70,8 @@ class FakeMasters : public rpc::CallHandler {
   void Recover(uint64_t floor);
   // Returns a generation stamp. A test may use the next 100, too.
   uint64_t NewStamp();
+  // What the list of volumes says of the history. A lower one than before is a rollback.
+  void SetLastStamp(uint64_t stamp);
   // Does what a client asks for once it has recovered its pipeline.
   void UpdatePipeline(ns::BlockId block, uint64_t generation_stamp, const std::string& writers);
   // Adds or replaces a block. storeBlock and endBlockRecovery change it, too.
@@ -123,6 +125,7 @@ class FakeMasters : public rpc::CallHandler {
   uint16_t lineage_ = 1;
   ns::Position oldest_retained_ = {UINT64_MAX};
   uint64_t next_stamp_ = 5000;
+  uint64_t last_stamp_ = 0;
   std::map<ns::BlockId, ns::BlockState> blocks_;
   std::map<ns::BlockId, ns::StoreBlock> stored_;
   std::map<ns::BlockId, ns::EndBlockRecovery> recovered_;
