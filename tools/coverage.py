@@ -26,7 +26,7 @@ FLOORS = ROOT / "sim/testdata/coverage.txt"
 BAZEL = shlex.split(os.environ.get("BAZEL", "bazel"))
 PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cli:jindo_main"
 
-# Each tier's arguments, and its seeds in the fixed sample, which takes 39 minutes of CPU time.
+# Each tier's arguments, and its seeds in the fixed sample.
 TIERS = {
     "operator": (["--tier", "operator"], 1_400),
     "cluster": ([], 110),
