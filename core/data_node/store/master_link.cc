@@ -2,6 +2,7 @@
 
 #include "core/base/knobs.h"
 #include "core/base/status_macros.h"
+#include "core/ns/rows/snapshot_rows.h"
 
 namespace jfs::blocks {
 
@@ -69,6 +70,21 @@ absl::StatusOr<ns::Capture> MasterLink::FindCapture(ns::BlockId block, ns::Snaps
                        Ask<ns::Captures>(ns::FindCapture{block, snapshot}, master_state));
   if (found.captures.empty()) return absl::NotFoundError("the snapshot was deleted");
   return std::move(found.captures.front());
+}
+
+absl::StatusOr<std::vector<ns::Capture>> MasterLink::ListCapturesOf(ns::BlockId block) {
+  std::vector<ns::Capture> captures;
+  // The cursor is a row's key, in every release.
+  ns::ListCaptures query{ns::CaptureKey(/*stored=*/false, block, /*snapshot=*/UINT64_MAX)};
+  while (!query.from.empty()) {
+    JFS_ASSIGN_OR_RETURN(ns::Captures page, Ask<ns::Captures>(query));
+    for (ns::Capture& capture : page.captures) {
+      if (capture.block.id != block) return captures;
+      captures.push_back(std::move(capture));
+    }
+    query.from = std::move(page.next);
+  }
+  return captures;
 }
 
 }  // namespace jfs::blocks

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -71,6 +72,8 @@ class MasterLink {
   // NotFound if its snapshot was deleted.
   absl::StatusOr<ns::Capture> FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
                                           MasterState* master_state);
+  // Returns the captures of a block that are not stored yet.
+  absl::StatusOr<std::vector<ns::Capture>> ListCapturesOf(ns::BlockId block);
 
   // Returns a number for a new object. No other object ever gets the same one. With `fresh`, it is
   // above all stamps that were handed out before this call.
