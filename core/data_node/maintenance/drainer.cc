@@ -34,17 +34,11 @@ absl::Status Obstacle(bool passes, const char* text) {
 
 // A later writer's replica has other bytes. It must not wait for a capture whose replicas are lost.
 absl::StatusOr<bool> MayHoldCapture(const Context& context, const OpenBlock& replica) {
-  ns::ListCaptures query;
-  do {
-    JFS_ASSIGN_OR_RETURN(const ns::Captures page, context.masters->Ask<ns::Captures>(query));
-    for (const ns::Capture& capture : page.captures) {
-      if (capture.block.id == replica.id &&
-          (capture.last_stamp == 0 || replica.generation_stamp <= capture.last_stamp))
-        return true;
-    }
-    query.from = page.next;
-  } while (!query.from.empty());
-  return false;
+  JFS_ASSIGN_OR_RETURN(const std::vector<ns::Capture> captures,
+                       context.masters->ListCapturesOf(replica.id));
+  return std::ranges::any_of(captures, [&](const ns::Capture& capture) {
+    return capture.last_stamp == 0 || replica.generation_stamp <= capture.last_stamp;
+  });
 }
 
 // For a block that was deleted, or recovered without this server. Its writer can no longer end it.
@@ -297,12 +291,9 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
 absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   if (const absl::Status ready = context_.volumes->ready(); !ready.ok())
     return absl::FailedPreconditionError(ready.message());
-  const ns::Position seen = context_.volumes->seen().position;
   MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                       context_.masters->FindBlock(listed.file_id, listed.id, &master_state));
-  if (master_state.position < seen)
-    return absl::FailedPreconditionError("the masters have gone back");
+                       context_.volumes->FindBlock(listed, &master_state));
   const uint64_t stamp = listed.generation_stamp;
   const bool needed = known.open && !known.writers.empty() &&
                       master_state.IsCurrent(stamp, known.block.generation_stamp);

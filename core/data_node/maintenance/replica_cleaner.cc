@@ -72,12 +72,9 @@ absl::Status CleanReplicas(const Context& context) {
   absl::Status problem;
   for (const OpenBlock& block : idle) {
     if (context.tasks->stopped()) break;
-    const ns::Position seen = context.volumes->seen().position;
     MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context.masters->FindBlock(block.file_id, block.id, &master_state));
-    // The masters have gone back, and the volumes have not noticed it yet.
-    if (master_state.position < seen) break;
+                         context.volumes->FindBlock(block, &master_state));
     std::optional<ReplicaMap::Claim> claim = context.replicas->TakeIdle(block);
     if (claim.has_value())
       problem.Update(DisposeOfReplica(context, master_state, known, /*needs_room=*/false, &*claim));

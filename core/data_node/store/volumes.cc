@@ -59,6 +59,8 @@ absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
              volume.uri, " ", config.uri));
 }
 
+absl::Status RolledBack() { return absl::FailedPreconditionError("the masters have gone back"); }
+
 // The cluster mode in a response can be later than its position, unlike the list.
 ObservedPosition ObservedPositionOf(MasterState master_state, const ns::VolumeList& list) {
   master_state.cluster_mode.last_stamp = list.last_stamp;
@@ -307,9 +309,19 @@ absl::Status Volumes::CheckNoRollback(const Owner& cluster) {
   MasterState master_state;
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
                        masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &master_state));
-  return IsRolledBack(before, master_state, list)
-             ? absl::FailedPreconditionError("the masters have gone back")
-             : absl::OkStatus();
+  return IsRolledBack(before, master_state, list) ? RolledBack() : absl::OkStatus();
+}
+
+absl::StatusOr<ns::BlockState> Volumes::FindBlock(const OpenBlock& replica,
+                                                  MasterState* master_state) {
+  const ns::Position before = seen().position;
+  JFS_ASSIGN_OR_RETURN(ns::BlockState known,
+                       masters_->FindBlock(replica.file_id, replica.id, master_state));
+  // The next call may reach the original of these masters.
+  if (master_state->position < before) return RolledBack();
+  if (master_state->cluster_mode.kind != ns::ClusterMode::Kind::kPast)
+    JFS_RETURN_IF_ERROR(CheckNoRollback(master_state->cluster()));
+  return known;
 }
 
 absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {

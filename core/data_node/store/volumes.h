@@ -12,6 +12,7 @@
 
 #include "core/base/planted_bug.h"
 #include "core/blocks/env.h"
+#include "core/blocks/open_block.h"
 #include "core/blocks/ownership.h"
 #include "core/data_node/replicas/disk_health.h"
 #include "core/data_node/store/master_link.h"
@@ -47,6 +48,9 @@ class Volumes {
   // Asks that cluster whether it still has the history that this server has seen. Between a
   // rollback and the next Refresh, its new writes can overtake the position of seen().
   absl::Status CheckNoRollback(const Owner& cluster);
+  // Asks the masters about a replica's block, for a decision to give the replica up.
+  // FailedPrecondition if they have been rolled back, and so may deny a block that exists.
+  absl::StatusOr<ns::BlockState> FindBlock(const OpenBlock& replica, MasterState* master_state);
 
   // OK if clients can be served: all volumes are open, and the masters were those of this server's
   // cluster when they last answered. A store that fails later does not change that.
