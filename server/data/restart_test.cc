@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "os/testing/eventually.h"
 #include "server/data/testing/block_client.h"
+#include "server/data/testing/captured_log.h"
 #include "server/data/testing/staged_writes.h"
 #include "server/data/testing/test_server.h"
 
@@ -17,6 +18,7 @@
 namespace jfs::data_server {
 namespace {
 
+using testing::Contains;
 using testing::HasSubstr;
 using transfer::TransferStatus;
 using transfer::WriteStage;
@@ -163,6 +165,20 @@ TEST_F(RestartTest, AReaderDoesNotGetItsWholeBlockFirst) {
   EXPECT_LT(rest->size(), data.size());
 }
 
+// Their position has not fallen, and they deny the block.
+TEST_F(RestartTest, MastersThatWereRolledBackDoNotMakeADiskExpendable) {
+  const CapturedLog log;
+  server_.masters().SetLastStamp(9000);
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  ClientBlock block = server_.NewBlock();
+  Leave(&block, "acknowledged");
+  server_.masters().SetLastStamp(8000);
+  server_.masters().SetBlock({.block = {.id = block.id}, .open = true});
+  server_.Stop();
+  EXPECT_THAT(log.lines(), Contains(AllOf(HasSubstr("keep the disks"),
+                                          HasSubstr("the masters have gone back"))));
+}
+
 // ---- At the start ----
 
 TEST_F(RestartTest, WaitsForTheMasters) {
@@ -216,6 +232,24 @@ TEST_F(RestartTest, AnEmptyStoreIsNotTheOldOne) {
   ASSERT_EQ(server_.Start(), absl::OkStatus());
   EXPECT_TRUE(HealthSays("lacks the files"));
   EXPECT_FALSE(WriteNew(server_.data_port(), server_.NewBlock(), "some bytes").ok());
+}
+
+TEST_F(RestartTest, WarnsOfAStagingDirectoryThatMayHaveLostItsMount) {
+  const CapturedLog log;
+  const auto warning = Contains(HasSubstr("check that it is mounted"));
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  server_.Stop();
+  const std::string empty = server_.staging_path() + "-2";
+  server_.config().staging_dirs.push_back(empty);
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  server_.Stop();
+  EXPECT_THAT(log.lines(), Contains(HasSubstr("failed disk " + empty)));
+  EXPECT_THAT(log.lines(), Not(warning));
+  std::filesystem::create_directory(empty);
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  server_.Stop();
+  EXPECT_THAT(log.lines(), warning);
+  EXPECT_THAT(log.lines(), Contains(HasSubstr(empty + " has no server-id")));
 }
 
 TEST_F(RestartTest, TwoServersCannotShareTheirDisks) {

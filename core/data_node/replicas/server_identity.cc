@@ -55,6 +55,14 @@ absl::StatusOr<ServerIdentity> LoadIdentity(Env* env, const std::vector<Disk*>& 
   for (Disk* const disk : disks) {
     const absl::Status own = HasClusterId(disk, identity.cluster).status();
     if (absl::IsFailedPrecondition(own)) return own;
+    // An empty mount point cannot be told from a new disk. A missing directory is a failed one.
+    if (!identity.id.empty() && absl::IsNotFound(ReadServerId(disk).status()) &&
+        disk->List("").ok()) {
+      env->Log(Env::Severity::kWarning,
+               Concat(disk->path(), " has no ", kIdFile,
+                      ", and is used as a new disk. If it had replicas, stop this server and "
+                      "check that it is mounted"));
+    }
   }
   if (!identity.id.empty()) return identity;
   identity.id = absl::BytesToHexString(env->RandomId());
