@@ -10,9 +10,6 @@
 namespace jfs::sim {
 namespace {
 
-// The pipeline that waits for a data server's call must have time left for another master.
-constexpr Duration kLongestSilence = 20 * kSecond;
-
 void AwaitResponse(World* world, net::MasterSelector* selector, const CallAttempt& attempt,
                    Micros deadline) {
   using Action = net::LivenessCheck::Action;

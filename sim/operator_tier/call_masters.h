@@ -13,6 +13,10 @@
 
 namespace jfs::sim {
 
+// How long a client may wait for a frozen master. The pipeline that waits for a data server's call
+// must have time left for another one.
+inline constexpr Duration kLongestSilence = 20 * kSecond;
+
 struct ClientCall {
   MasterGroup::Planner plan;
   ns::CallId id;

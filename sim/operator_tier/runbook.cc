@@ -13,6 +13,7 @@
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
 #include "sim/blocks/check_objects.h"
+#include "sim/operator_tier/call_masters.h"
 #include "sim/operator_tier/inject_faults.h"
 #include "sim/operator_tier/meta_directory_drill.h"
 #include "sim/oracle/seal_oracle.h"
@@ -187,7 +188,7 @@ void Runbook::AwaitReady(Deployment* masters) const {
   }
   Sleep(kSettlingTime);
   // The data servers may have had to give up on it first.
-  if (std::ranges::any_of(masters->members(), &Process::paused)) Sleep(kSettlingTime);
+  if (std::ranges::any_of(masters->members(), &Process::paused)) Sleep(kLongestSilence);
 }
 
 Deployment* Runbook::AddMasters() {
