@@ -128,7 +128,7 @@ absl::Status DataNode::CheckDisk(Disk* disk) {
   const uint64_t cluster = masters_.cluster();
   bool named = true;
   if (cluster != 0 || !scanned) {
-    JFS_ASSIGN_OR_RETURN(named, HasClusterId(disk, cluster));
+    JFS_ASSIGN_OR_RETURN(named, HasClusterId(disk, volumes_->cluster_on_disks()));
   }
   JFS_RETURN_IF_ERROR(replicas_->Scan(disk));
   if (!named && cluster != 0) JFS_RETURN_IF_ERROR(WriteClusterId(disk, cluster));

@@ -59,7 +59,9 @@ absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
              volume.uri, " ", config.uri));
 }
 
-absl::Status RolledBack() { return absl::FailedPreconditionError("the masters have gone back"); }
+absl::Status RolledBack() {
+  return absl::FailedPreconditionError("the masters have gone back, or have just been replaced");
+}
 
 // The cluster mode in a response can be later than its position, unlike the list.
 ObservedPosition ObservedPositionOf(MasterState master_state, const ns::VolumeList& list) {
@@ -90,6 +92,10 @@ Volumes::Volumes(Env* env, DiskHealth* disks, MasterLink* masters, std::vector<S
 
 // The checks of the disks bring the id to those that fail now.
 absl::Status Volumes::RecordCluster(uint64_t cluster) {
+  {
+    const MonitorLock lock(*monitor_);
+    joining_ = cluster;
+  }
   absl::Status any = absl::UnavailableError("no disk works");
   for (const DiskHealth::Status& one : disks_->all()) {
     if (!one.scanned) continue;
@@ -369,6 +375,12 @@ absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
 absl::Status Volumes::ready() const {
   const MonitorLock lock(*monitor_);
   return ready_;
+}
+
+uint64_t Volumes::cluster_on_disks() const {
+  const uint64_t joined = masters_->cluster();
+  const MonitorLock lock(*monitor_);
+  return joined != 0 ? joined : joining_;
 }
 
 Owner Volumes::self() const {

@@ -55,6 +55,9 @@ class Volumes {
   // OK if clients can be served: all volumes are open, and the masters were those of this server's
   // cluster when they last answered. A store that fails later does not change that.
   absl::Status ready() const;
+  // Returns the id that the staging disks may have: that of the cluster which this server has
+  // joined or is joining, or 0. A write of the id can take effect although it fails.
+  uint64_t cluster_on_disks() const;
   // The cluster as of the last Refresh.
   Owner self() const;
   // The latest state that this server or the store has seen of that cluster, or one that the
@@ -96,6 +99,7 @@ class Volumes {
   const std::unique_ptr<Monitor> monitor_;  // guards all below. Volumes are only added.
   absl::Status ready_;
   std::map<uint32_t, absl::Status> unopened_;
+  uint64_t joining_ = 0;
   Owner self_;
   ObservedPosition seen_;
   bool store_asked_ = false;
