@@ -112,13 +112,17 @@ absl::Status ReplicaMap::AddFound(Entry found) {
   if (known.hidden || known.block.generation_stamp <= found.block.generation_stamp) {
     std::optional<Claim> claim = known.disk == nullptr ? std::nullopt : TakeIdle(known.block);
     if (!claim.has_value()) return absl::UnavailableError(Concat("block ", id, " is in use"));
-    const auto rank = [&](const Entry& one) -> absl::StatusOr<std::pair<uint64_t, uint64_t>> {
+    using Rank = std::optional<std::pair<uint64_t, uint64_t>>;
+    const auto rank = [&](const Entry& one) -> absl::StatusOr<Rank> {
+      // A replica that is gone or has a corrupt header loses, as it would at a start.
+      JFS_ASSIGN_OR_RETURN(const std::optional<OpenBlock> header, Examine(one.disk, id));
+      if (!header.has_value()) return Rank();
       JFS_ASSIGN_OR_RETURN(ReplicaFiles files, ReplicaFiles::Open(one.disk, id));
       JFS_ASSIGN_OR_RETURN(const OpenBlock block, files.Recover());
-      return std::pair(block.generation_stamp, block.bytes);
+      return Rank({block.generation_stamp, block.bytes});
     };
-    JFS_ASSIGN_OR_RETURN(const auto found_rank, rank(found));
-    JFS_ASSIGN_OR_RETURN(const auto known_rank, rank(known));
+    JFS_ASSIGN_OR_RETURN(const Rank found_rank, rank(found));
+    JFS_ASSIGN_OR_RETURN(const Rank known_rank, rank(known));
     if (found_rank > known_rank) {
       const MonitorLock lock(*monitor_);
       lock.Await([&] { return !claim->entry_->loading; });
