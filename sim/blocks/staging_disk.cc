@@ -26,6 +26,12 @@ absl::Status CheckAlive() {
 
 bool IsCached(const std::string& name) { return name.starts_with(blocks::CacheFile::kFolder); }
 
+// Returns `former` if the name is not that of a replica's file.
+ns::BlockId BlockOf(const std::string& name, ns::BlockId former) {
+  if (!IsCached(name)) std::from_chars(name.data(), name.data() + name.size(), former, 16);
+  return former;
+}
+
 }  // namespace
 
 class StagingDisk::Handle final : public blocks::File {
@@ -139,7 +145,7 @@ absl::Status StagingDisk::CheckFolderOf(const std::string& name) const {
 }
 
 void StagingDisk::Name(const std::string& name, std::shared_ptr<Inode> inode) {
-  if (!IsCached(name)) std::from_chars(name.data(), name.data() + name.size(), inode->block, 16);
+  inode->block = BlockOf(name, inode->block);
   names_[name] = std::move(inode);
   versions_.push_back(names_);
   if (versions_.size() > kMostVersions) versions_.erase(versions_.begin());
@@ -242,6 +248,9 @@ void StagingDisk::CutPower() {
       if (dice_.Percent(60)) WriteBack(inode.get(), sector);
     }
     inode->bytes = inode->durable;
+    // A spare file that gets its former name back takes its corruption along.
+    const ns::BlockId block = BlockOf(name, inode->block);
+    if (std::exchange(inode->block, block) != block && inode->rotten) on_fault_(block);
   }
 }
 
@@ -285,6 +294,7 @@ void StagingDisk::FlipBit(Inode* inode) {
   for (std::string* const bytes : {&inode->bytes, &inode->durable}) {
     if (bit / 8 < bytes->size()) (*bytes)[bit / 8] ^= static_cast<char>(1 << bit % 8);
   }
+  inode->rotten = true;
   probes_->Hit(Probe::kStagingRot);
   on_fault_(inode->block);
 }

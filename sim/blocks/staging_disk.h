@@ -74,6 +74,7 @@ class StagingDisk final : public blocks::Disk {
     std::string bytes, durable;
     std::set<uint64_t> dirty;  // sectors
     ns::BlockId block = 0;     // by its last name
+    bool rotten = false;
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
   class Handle;
