@@ -259,9 +259,10 @@ void ContentOracle::CheckNothingElseIsLost(const std::string& server,
                                            const std::map<std::string, std::string>& files) const {
   if (corrupt_.contains({server, 0})) return;
   for (const auto& [block, epochs] : epochs_) {
-    // A server that cannot read who owns the store deletes nothing, even to make room for an
-    // append.
-    if (corrupt_.contains({server, block}) || epochs.size() > 1 || epochs.front().forced) continue;
+    // A server that cannot read who owns the store deletes nothing, even to make room for a new
+    // replica.
+    const bool needed_room = epochs.size() > 1 || returned_.contains({server, block});
+    if (corrupt_.contains({server, block}) || needed_room || epochs.front().forced) continue;
     const std::string mark = Concat("_blk_", block, "_");
     for (const auto& [name, bytes] : files) {
       if (name.find(mark) != std::string::npos)

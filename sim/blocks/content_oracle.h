@@ -61,6 +61,10 @@ class ContentOracle {
   // `servers` have acknowledged `bytes` bytes in a pipeline that was begun at `since`.
   void OnAcknowledged(ns::BlockId block, const std::string& holder, uint64_t bytes, bool synced,
                       const std::vector<std::string>& servers, Tick since);
+  // A server is asked to write the block, as the target of a transfer or as part of a pipeline.
+  void OnRequested(ns::BlockId block, const std::string& server, bool transfer) {
+    if (!requested_.emplace(server, block).second && transfer) returned_.emplace(server, block);
+  }
   // A server has got a replica, and the masters know that.
   void OnJoined(ns::BlockId block, const std::string& holder, const std::string& server);
 
@@ -129,7 +133,8 @@ class ContentOracle {
   Tick tick_ = 0, reshaped_ = 0;
   std::map<ns::BlockId, std::vector<Epoch>> epochs_;
   std::map<std::string, Tick> restarts_;
-  std::set<std::pair<std::string, ns::BlockId>> corrupt_;
+  std::set<std::pair<std::string, ns::BlockId>> corrupt_, requested_;
+  std::set<std::pair<std::string, ns::BlockId>> returned_;  // to a pipeline, as a replacement
   std::vector<blocks::ObjectId> reported_;
   ns::BlockId moved_through_ = 0;  // a concat may have moved the blocks up to this one
 };

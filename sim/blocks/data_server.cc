@@ -296,6 +296,8 @@ std::unique_ptr<Pipe> DataServer::Connect(blocks::WriteOperation operation,
     if (from != nullptr) from->Trouble(0);
   });
   if (node_ == nullptr) return std::move(near);
+  site_->oracle->OnRequested(operation.request.block, id_,
+                             !transfer && operation.request.stage == blocks::WriteStage::kTransfer);
   operation.targets = targets.size();
   operation.token = blocks::DecodeBlockToken(blocks::EncodeBlockToken(operation.token)).value();
   const auto connection =
