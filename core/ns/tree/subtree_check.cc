@@ -91,7 +91,7 @@ absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
     JFS_ASSIGN_OR_RETURN(
         const std::vector<InodeId> ids,
         ReadSubdirectories(view, frame->id, frame->last, LimitOf(Knob::kChildrenAhead)));
-    for (const InodeId id : ids) frame->ahead.emplace_back(id, "");
+    for (const InodeId id : ids) frame->ahead.emplace_back(id, frame->last);
   }
   frame->ends = !Reaches(Knob::kChildrenAhead, frame->ahead.size());
   std::reverse(frame->ahead.begin(), frame->ahead.end());
@@ -107,6 +107,11 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::EnterNext(const Dire
   if (id == 0) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(const Directory* const child,
                        FindSubdirectory(tree, view, *frame.directory, id));
+  if (kind_ == Kind::kSummary) return Enter(*child);
+  // The next page begins at this name. Unless it lies beyond the start of this page, which is in
+  // `last` now, a corrupt row would repeat the page without end.
+  if (child->name.empty() || (!frame.last.empty() && child->name >= frame.last))
+    return CorruptRow(DirectoryKey(id));
   frame.last = child->name;
   return Enter(*child);
 }

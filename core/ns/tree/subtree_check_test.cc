@@ -7,6 +7,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/random.h"
+#include "core/ns/rows/keys.h"
+#include "core/ns/rows/records.h"
 #include "core/ns/testing/test_world.h"
 
 namespace jfs::ns {
@@ -64,6 +66,29 @@ TEST(SubtreeCheckTest, SlicesOfAChangingTreeGiveTheVerdictOfItsLastState) {
   EXPECT_LT(denied, 2500);
   EXPECT_GT(restarted, 200);
   EXPECT_GT(survived, 5 * restarted);
+}
+
+TEST(SubtreeCheckTest, ACorruptNameRepeatsNoPage) {
+  using enum SubtreeCheck::Kind;
+  for (const char* const name : {"", "0", "z"}) {
+    for (int corrupt = 10; corrupt < 50; ++corrupt) {
+      TestWorld world;
+      world.Make("/t/=0700,alice");
+      for (int i = 10; i < 50; ++i) world.Make(jfs::Concat("/t/", i, "/=0700,alice"));
+      const InodeId top = IdOf(world, "/t");
+      const std::string key = DirectoryKey(IdOf(world, jfs::Concat("/t/", corrupt)));
+      DirectoryRecord record;
+      ASSERT_TRUE(DecodeRecord(world.store().contents().at(key), &record));
+      record.name = name;
+      world.ReplaceRow(key, EncodeRecord(record));
+      world.Reopen();
+      for (const SubtreeCheck::Kind kind : {kRemove, kSummary}) {
+        const auto verdict =
+            SubtreeCheck(kind, User("alice"), top).Advance(world.ns().tree(), world.store(), 1000);
+        EXPECT_TRUE(!verdict.ok() || verdict->has_value()) << corrupt << " as '" << name << "'";
+      }
+    }
+  }
 }
 
 TEST(SubtreeCheckTest, ACommandWithoutAVerdictChecksOnlySoMuch) {
