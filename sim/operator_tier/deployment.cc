@@ -118,12 +118,11 @@ void Deployment::Exclude(std::set<std::string, std::less<>> names) {
 }
 
 void Deployment::ExpectRefusal(NodeId node, const node::Config& wrong) {
-  const node::Config right = process(node).config();
+  corrected_ = process(node).config();
   process(node).Configure(wrong);
   refusing_ = node;
   Crash(node, kMillisecond);
   faults_->Await("the refusal of a wrong configuration", [this] { return refusing_ == NodeId(); });
-  process(node).Configure(right);
 }
 
 void Deployment::LeadWith(NodeId node, const node::Config& config) {
@@ -390,7 +389,8 @@ void Deployment::Died(NodeId node, Death death) {
     return absl::StrContains(death.status.message(), text);
   };
   if (node == refusing_ && absl::IsFailedPrecondition(death.status)) {
-    refusing_ = NodeId();
+    // The restart after an earlier crash may be due before the operator looks again.
+    process(std::exchange(refusing_, NodeId())).Configure(corrected_);
   } else if (damaged_.has_value() && damaged_->id() == node) {
     damaged_->FollowAdvice(death.status, /*led=*/leader() != nullptr);
   } else if (!death.injected && !death.drained && !says(kStateError) && !says(kInjectedDiskError)) {

@@ -181,6 +181,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   std::map<std::pair<raft::Term, std::string>, size_t> errors_;  // with their counts
   uint64_t committed_ = 0;                                       // as the last leader knew it
   NodeId retired_, refusing_;
+  node::Config corrected_;  // what `refusing_` gets once it has refused
   std::set<std::string, std::less<>> excluded_;
   std::map<NodeId, uint64_t> commands_applied_;  // before this step
   MirrorService* service_ = nullptr;
