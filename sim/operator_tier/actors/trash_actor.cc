@@ -36,7 +36,7 @@ class TrashActor final : public Actor {
 
   void MoveToTrash(const Production& cluster, const std::string& name) {
     const ns::Rename2 move{.source = Concat(kActorHome, "/", name),
-                           .target = Concat(trash_, "/Current/", name, ++moved_),
+                           .target = Concat(trash_, "/Current/", name, "-", ++moved_),
                            .to_trash = true};
     cluster.Require(ns::Mkdirs{trash_ + "/Current"});
     cluster.faults.Await("a move to the trash", [&] {
