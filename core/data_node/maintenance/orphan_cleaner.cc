@@ -90,8 +90,8 @@ void OrphanCleaner::SpareRetained(uint32_t volume, const MasterState& master_sta
   std::map<ObjectId, ns::Position>& found = first_found_[volume];
   const std::map<ObjectId, ns::Position> earlier = std::exchange(found, {});
   for (const ObjectId& id : result.orphans) {
-    const bool known = earlier.contains(id) && earlier.at(id).lineage() == result.ended.lineage();
-    if (!master_state.Owns(id.stamp)) found[id] = known ? earlier.at(id) : result.ended;
+    if (!master_state.Owns(id.stamp))
+      found[id] = earlier.contains(id) ? earlier.at(id) : result.ended;
   }
   std::erase_if(*useless, [&](const ObjectId& id) {
     return found.contains(id) && master_state.oldest_retained < found.at(id);
@@ -104,6 +104,12 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
   JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
   search.authority =
       context_.volumes->AuthorityOf(context_.masters->last_master_state(), volume->number());
+  // The positions of two clusters cannot be compared, even if they have the same lineage.
+  const Owner cluster = search.authority.master_state().cluster();
+  if (std::exchange(cluster_, cluster) != cluster) {
+    KeepOnly({});
+    first_found_.clear();
+  }
   std::optional<OrphanSearch::Result> before =
       saved != nullptr ? DecodeFindings(*saved) : std::nullopt;
   if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))

@@ -46,6 +46,7 @@ class OrphanCleaner {
   std::map<uint32_t, OrphanSearch::Result> last_;  // by volume
   // By volume, when each orphan of an earlier cluster was first found.
   std::map<uint32_t, std::map<ObjectId, ns::Position>> first_found_;
+  Owner cluster_;  // whose positions both maps have
 };
 
 }  // namespace jfs::blocks
