@@ -25,6 +25,8 @@ class MasterNetwork {
  public:
   virtual ~MasterNetwork() = default;
   virtual std::vector<net::HostPort> addresses() const = 0;
+  // Returns whether the address is one of the site's own masters, and not another cluster's.
+  virtual bool IsOwn(const net::HostPort& address) const = 0;
   // Like MasterGroup::Ask, but `selector` must find the leader. `list`, which may be null, learns
   // what the masters announce.
   virtual absl::StatusOr<MasterGroup::Answer> Ask(net::MasterSelector* selector,

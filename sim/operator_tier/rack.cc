@@ -98,8 +98,10 @@ bool Rack::Has(const std::string& bytes, bool anywhere) const {
 }
 
 Deployment* Rack::ClusterAt(const net::HostPort& address) const {
-  return address.host == kOwnSite ? masters_ : former_;
+  return IsOwn(address) ? masters_ : former_;
 }
+
+bool Rack::IsOwn(const net::HostPort& address) const { return address.host == kOwnSite; }
 
 std::vector<net::HostPort> Rack::addresses() const {
   std::vector<net::HostPort> all = AddressesAt(kFormerSite);

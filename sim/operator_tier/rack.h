@@ -53,6 +53,7 @@ class Rack final : private MasterNetwork {
   Deployment* ClusterAt(const net::HostPort& address) const;
 
   std::vector<net::HostPort> addresses() const override;
+  bool IsOwn(const net::HostPort& address) const override;
   absl::StatusOr<MasterGroup::Answer> Ask(net::MasterSelector* selector, net::MasterList* list,
                                           MasterGroup::Planner plan, Duration timeout) override;
   std::optional<HeartbeatResponse> Heartbeat(const net::HostPort& address,
