@@ -269,7 +269,10 @@ void Operator::Pursue() {
   for (uint64_t step = 1; step <= (met ? 2 : 4); ++step) {
     Work(step);
     for (const auto prerequisite : {&BackUp, &AddMasters, &RecoverInAHurry}) {
-      if (is_impossible()) Perform(NumberOf(prerequisite), step);
+      if (!is_impossible()) break;
+      Perform(NumberOf(prerequisite), step);
+      // Each procedure expects that, as after Work.
+      in_.book.AwaitSynced(in_.cluster);
     }
     if (is_impossible()) return;
     in_.faults.AwaitCalm();
