@@ -327,7 +327,11 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")
                : absl::OkStatus();
   }
-  if (!needed && known.open && !known.writers.empty() && master_state.Knows(stamp)) {
+  // The owner of the store also disposes of an earlier cluster's replica, once its block has ended.
+  const bool disposes =
+      master_state.Knows(stamp) ||
+      context_.volumes->AuthorityOf(master_state, listed.volume).MayRemoveReplica(stamp);
+  if (!needed && known.open && !known.writers.empty() && disposes) {
     return absl::FailedPreconditionError(
         Concat("it may have bytes that its file lacks, and another writer has its block open. If "
                "that one is gone",
