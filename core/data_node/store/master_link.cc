@@ -2,7 +2,7 @@
 
 #include "core/base/knobs.h"
 #include "core/base/status_macros.h"
-#include "core/ns/rows/snapshot_rows.h"
+#include "core/blocks/capture_cursor.h"
 
 namespace jfs::blocks {
 
@@ -74,8 +74,7 @@ absl::StatusOr<ns::Capture> MasterLink::FindCapture(ns::BlockId block, ns::Snaps
 
 absl::StatusOr<std::vector<ns::Capture>> MasterLink::ListCapturesOf(ns::BlockId block) {
   std::vector<ns::Capture> captures;
-  // The cursor is a row's key, in every release.
-  ns::ListCaptures query{ns::CaptureKey(/*stored=*/false, block, /*snapshot=*/UINT64_MAX)};
+  ns::ListCaptures query = ListCapturesFrom(block);
   while (!query.from.empty()) {
     JFS_ASSIGN_OR_RETURN(ns::Captures page, Ask<ns::Captures>(query));
     for (ns::Capture& capture : page.captures) {
