@@ -94,18 +94,26 @@ std::string SubdirectoryKey(InodeId parent, std::string_view name, InodeId id) {
   return key;
 }
 
-absl::StatusOr<std::vector<InodeId>> ReadSubdirectories(const kv::View& view, InodeId parent,
-                                                        std::string_view before, size_t limit) {
+absl::StatusOr<std::vector<std::pair<InodeId, std::string>>> ReadSubdirectories(
+    const kv::View& view, InodeId parent, std::string_view before, size_t limit) {
   const std::string all = IndexKey(IndexPrefix::kSubdirectory, parent);
   const auto at =
       view.Scan(before.empty() ? all : SubdirectoryKey(parent, before, UINT64_MAX), EndOf(all));
-  std::vector<InodeId> ids;
-  for (; at->Valid() && ids.size() < limit; at->Next()) {
+  std::vector<std::pair<InodeId, std::string>> children;
+  for (; at->Valid() && children.size() < limit; at->Next()) {
     const std::string_view key = at->key();
-    ids.push_back(Decoder(key.substr(key.size() - sizeof(InodeId))).U64());
+    std::string name;
+    for (size_t i = all.size(); i + 2 + sizeof(InodeId) < key.size(); ++i) {
+      name.push_back(static_cast<char>(~key[i]));
+      if (name.back() == '\0') ++i;
+    }
+    const InodeId id = Decoder(key.substr(key.size() - sizeof(InodeId))).U64();
+    // Such a name would not move the caller's cursor past this row.
+    if (name.empty() || SubdirectoryKey(parent, name, id) != key) return CorruptRow(key);
+    children.emplace_back(id, std::move(name));
   }
   JFS_RETURN_IF_ERROR(at->status());
-  return ids;
+  return children;
 }
 
 std::optional<IndexSummary> DecodeSummary(std::string_view value) {

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -59,10 +60,10 @@ void WriteTotalsBelow(InodeId directory, const RecursiveTotals& below, kv::Write
 
 // These keys sort by descending name, the order of HDFS's recursive permission checks.
 std::string SubdirectoryKey(InodeId parent, std::string_view name, InodeId id);
-// Returns the ids of at most `limit` subdirectories, the greatest name first. Unless `before` is
-// empty, their names are less than it.
-absl::StatusOr<std::vector<InodeId>> ReadSubdirectories(const kv::View& view, InodeId parent,
-                                                        std::string_view before, size_t limit);
+// Returns the ids and names of at most `limit` subdirectories, the greatest name first. Unless
+// `before` is empty, their names are less than it.
+absl::StatusOr<std::vector<std::pair<InodeId, std::string>>> ReadSubdirectories(
+    const kv::View& view, InodeId parent, std::string_view before, size_t limit);
 
 struct RetryTotals {
   uint64_t rows = 0, bytes = 0;  // see RetryRowBytes

@@ -88,10 +88,8 @@ absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
       frame->ahead.emplace_back(entry.directory, key.substr(entries.size()));
     }
   } else {
-    JFS_ASSIGN_OR_RETURN(
-        const std::vector<InodeId> ids,
-        ReadSubdirectories(view, frame->id, frame->last, LimitOf(Knob::kChildrenAhead)));
-    for (const InodeId id : ids) frame->ahead.emplace_back(id, frame->last);
+    JFS_ASSIGN_OR_RETURN(frame->ahead, ReadSubdirectories(view, frame->id, frame->last,
+                                                          LimitOf(Knob::kChildrenAhead)));
   }
   frame->ends = !Reaches(Knob::kChildrenAhead, frame->ahead.size());
   std::reverse(frame->ahead.begin(), frame->ahead.end());
@@ -107,12 +105,6 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::EnterNext(const Dire
   if (id == 0) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(const Directory* const child,
                        FindSubdirectory(tree, view, *frame.directory, id));
-  if (kind_ == Kind::kSummary) return Enter(*child);
-  // The next page begins at this name. Unless it lies beyond the start of this page, which is in
-  // `last` now, a corrupt row would repeat the page without end.
-  if (child->name.empty() || (!frame.last.empty() && child->name >= frame.last))
-    return CorruptRow(DirectoryKey(id));
-  frame.last = child->name;
   return Enter(*child);
 }
 

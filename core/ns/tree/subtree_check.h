@@ -61,7 +61,7 @@ class SubtreeCheck {
     std::string last = {};  // name of the entry or child that was visited last
     // These are valid during Advance.
     const Directory* directory = nullptr;
-    std::vector<std::pair<InodeId, std::string>> ahead = {};  // a child, or 0 and a file's name
+    std::vector<std::pair<InodeId, std::string>> ahead = {};  // ids (0 for a file) and names
     bool ends = false;  // nothing follows `ahead`, whose last element comes first
   };
 
