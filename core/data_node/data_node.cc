@@ -188,7 +188,7 @@ absl::Status DataNode::SearchOrphans() {
   const std::vector<uint32_t> numbers = maintained();
   orphans_.KeepOnly(numbers);
   return orphan_searches_.RunIfDue(numbers, [this](Volume* volume, Schedule* schedule) {
-    return orphans_.Clean(volume, &schedule->progress());
+    return orphans_.Clean(volume, {{schedule->cluster(), &schedule->progress()}});
   });
 }
 

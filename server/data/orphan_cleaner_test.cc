@@ -93,15 +93,27 @@ TEST_F(OrphanCleanerTest, DeletesNothingWithoutTheMasters) {
 
 TEST_F(OrphanCleanerTest, TheSecondSearchMayBeThatOfAnotherProcess) {
   const blocks::ObjectId orphan{2, 11}, late{3, 12};
-  std::string saved;
   blocks::OrphanCleaner first = Cleaner(/*deletes=*/true, 100);
+  std::string findings;
+  const blocks::OrphanCleaner::Saved saved{nodes_.front().volumes().self(), &findings};
   Store(orphan);
-  ASSERT_EQ(first.Clean(volume(), &saved), absl::OkStatus());
+  ASSERT_EQ(first.Clean(volume(), saved), absl::OkStatus());
   EXPECT_TRUE(Exists(orphan));
   Store(late);
-  ASSERT_EQ(Cleaner(/*deletes=*/true, 100).Clean(volume(), &saved), absl::OkStatus());
+  ASSERT_EQ(Cleaner(/*deletes=*/true, 100).Clean(volume(), saved), absl::OkStatus());
   EXPECT_FALSE(Exists(orphan));
   EXPECT_TRUE(Exists(late));
+}
+
+TEST_F(OrphanCleanerTest, FindingsDoNotCarryOverToAnotherCluster) {
+  blocks::OrphanCleaner first = Cleaner(/*deletes=*/true, 100);
+  std::string findings;
+  const blocks::OrphanCleaner::Saved saved{nodes_.front().volumes().self(), &findings};
+  Store({2, 11});
+  ASSERT_EQ(first.Clean(volume(), saved), absl::OkStatus());
+  fake_.Recover(/*floor=*/100);
+  EXPECT_TRUE(absl::IsAborted(Cleaner(/*deletes=*/true, 100).Clean(volume(), saved)));
+  EXPECT_TRUE(Exists({2, 11}));
 }
 
 }  // namespace

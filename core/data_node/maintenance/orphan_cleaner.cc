@@ -98,7 +98,7 @@ void OrphanCleaner::SpareRetained(uint32_t volume, const MasterState& master_sta
   });
 }
 
-absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
+absl::Status OrphanCleaner::Clean(Volume* volume, const std::optional<Saved>& saved) {
   const DataNodeOptions& options = context_.options;
   OrphanSearch::Options search;
   JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
@@ -106,12 +106,14 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
       context_.volumes->AuthorityOf(context_.masters->last_master_state(), volume->number());
   // The positions of two clusters cannot be compared, even if they have the same lineage.
   const Owner cluster = search.authority.master_state().cluster();
+  if (saved.has_value() && saved->cluster != cluster)
+    return absl::AbortedError("the masters have just been replaced");
   if (std::exchange(cluster_, cluster) != cluster) {
     KeepOnly({});
     first_found_.clear();
   }
   std::optional<OrphanSearch::Result> before =
-      saved != nullptr ? DecodeFindings(*saved) : std::nullopt;
+      saved.has_value() ? DecodeFindings(*saved->findings) : std::nullopt;
   if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))
     before = last_[volume->number()];
   if (before.has_value()) search.previous = before->ended;
@@ -119,7 +121,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
   if (options.deletes_orphans)
     context_.tasks->Sleep(std::min(2 * kSecond, options.orphan_interval / 4));
   JFS_ASSIGN_OR_RETURN(const OrphanSearch::Result now, Search(*volume, search));
-  if (saved != nullptr) *saved = EncodeFindings(now);
+  if (saved.has_value()) *saved->findings = EncodeFindings(now);
   {
     const MonitorLock lock(*monitor_);
     last_[volume->number()] = now;

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -20,10 +22,14 @@ class OrphanCleaner {
   explicit OrphanCleaner(const Context& context)
       : context_(context), monitor_(context.env->NewMonitor()) {}
 
+  // Carries some of the findings in one cluster over to another process.
+  struct Saved {
+    Owner cluster;
+    std::string* findings = nullptr;
+  };
   // Searches a volume once, and deletes what the search before found, too. For one caller at a
-  // time.
-  // *saved, if given, carries some of the findings over to another process.
-  absl::Status Clean(Volume* volume, std::string* saved = nullptr);
+  // time. Aborted if `saved` belongs to another cluster than the masters.
+  absl::Status Clean(Volume* volume, const std::optional<Saved>& saved = std::nullopt);
   // Forgets what it has found in all other volumes.
   void KeepOnly(const std::vector<uint32_t>& volumes);
 

@@ -37,6 +37,8 @@ class Schedule {
   void Begin();
   // Whatever the duty wants to remember.
   std::string& progress() { return progress_; }
+  // The cluster whose schedule this is. The masters may have changed since IsDue.
+  Owner cluster() const { return *loaded_for_; }
   // Writes both to the store. If that fails, only this object knows them.
   void Save();
 
