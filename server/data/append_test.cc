@@ -1,4 +1,5 @@
 #include <cstdint>
+#include <filesystem>
 #include <string>
 #include <string_view>
 
@@ -155,6 +156,24 @@ TEST_F(AppendTest, LeftOverFilesAreNotTheBlock) {
     ASSERT_EQ(writing.Finish(), absl::OkStatus());
     EXPECT_EQ(Stored(block), data + ", new");
   }
+}
+
+// The masters deny the block's last stamp before the server's next refresh.
+TEST_F(AppendTest, MastersThatWereJustRolledBackCostNoLeftOverFiles) {
+  TestServer own;
+  own.config().node.refresh_interval = own.config().node.gc_interval = 3600 * kSecond;
+  own.masters().SetLastStamp(9000);
+  ASSERT_EQ(own.Serve(), absl::OkStatus());
+  ClientBlock block = own.NewBlock();
+  own.masters().Refuse("storeBlock", "not now");
+  EXPECT_TRUE(absl::IsAborted(WriteNew(own.data_port(), block, "these bytes")));
+  own.masters().Allow("storeBlock");
+  own.StoreElsewhere("other bytes", &block);
+  own.Reopen(&block);
+  own.masters().SetLastStamp(8000);
+  BlockWriting writing(own.data_port(), RequestWithNewStamp(&block, WriteStage::kAppend));
+  EXPECT_FALSE(writing.Begin().ok());
+  EXPECT_TRUE(std::filesystem::exists(own.ReplicaPath(block)));
 }
 
 // ---- Recovery of a broken connection ----
