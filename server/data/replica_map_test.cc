@@ -194,6 +194,34 @@ TEST_F(ReplicaMapTest, AnUnreadableReplicaCostsOnlyItsBlock) {
   EXPECT_EQ(Take().Look().value().value().block.bytes, 6u);
 }
 
+// A replica has moved off the second disk, which returns when the first one has failed.
+TEST_F(ReplicaMapTest, AnUnreadableDuplicateCostsOnlyItsBlock) {
+  const blocks::OpenBlock block = Leave("synced");
+  const std::string name = "/0000000040000001", file = first_path_.path() + name + ".data";
+  for (const char* const suffix : {".data", ".sums"})
+    std::filesystem::copy(first_path_.path() + name + suffix, second_path_.path() + name + suffix);
+  std::filesystem::rename(file, file + "-aside");
+  std::filesystem::create_directory(file);
+  blocks_->disks().SetScanned(second_.get(), false);
+  ASSERT_TRUE(Eventually([&] {
+    EXPECT_EQ(blocks_->Scan(second_.get()), absl::OkStatus());
+    return !blocks_->ListIdle(200 * kMillisecond).empty();
+  })) << "the cleaner must get its turn";
+  EXPECT_EQ(blocks_->disks().all()[1].staging(), blocks::Staging::kGood);
+  EXPECT_FALSE(blocks_->disks().all()[1].complete());
+  EXPECT_THAT(MessageOf(blocks_->Take(kId, nullptr).status()), HasSubstr(file));
+  blocks_->disks().SetScanned(first_.get(), false);
+  blocks_->TakeIdle(block).value().Continue(block).IgnoreError();
+  EXPECT_EQ(blocks_->GetTotals(second_.get()).replicas, 0u) << "it has replaced the other copy";
+
+  std::filesystem::remove(file);
+  std::filesystem::rename(file + "-aside", file);
+  ASSERT_EQ(blocks_->Scan(second_.get()), absl::OkStatus());
+  EXPECT_TRUE(blocks_->disks().all()[1].complete());
+  EXPECT_EQ(Take().Look().value().value().block.bytes, 6u);
+  EXPECT_FALSE(std::filesystem::exists(second_path_.path() + name + ".data"));
+}
+
 TEST_F(ReplicaMapTest, AnUnfinishedCopyDoesNotExist) {
   blocks::OpenBlock block = {.id = kId};
   ReplicaMap::Claim claim = Take();

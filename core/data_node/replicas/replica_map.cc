@@ -50,15 +50,17 @@ absl::Status ReplicaMap::Scan(Disk* disk) {
   }
   for (const ns::BlockId id : ids) {
     const absl::StatusOr<std::optional<OpenBlock>> header = Examine(disk, id);
+    absl::Status added = header.status();
     if (header.ok() && header->has_value()) {
-      JFS_RETURN_IF_ERROR(
-          AddFound({.disk = disk, .block = **header, .restarted = true, .used = env_->Now()}));
+      added = AddFound({.disk = disk, .block = **header, .restarted = true, .used = env_->Now()});
+      // If it were skipped, nobody could take the block from its writer.
+      if (absl::IsAborted(added)) return added;
     }
     const MonitorLock lock(*monitor_);
-    if (header.ok()) {
+    if (added.ok()) {
       skipped_[disk->path()].erase(id);
     } else {
-      skipped_[disk->path()][id] = header.status();
+      skipped_[disk->path()][id] = added;
     }
   }
   absl::Status unreadable;
@@ -111,7 +113,9 @@ absl::Status ReplicaMap::AddFound(Entry found) {
   // A power cut has undone the removal of a replica, or a failed disk has prevented it.
   if (known.hidden || known.block.generation_stamp <= found.block.generation_stamp) {
     std::optional<Claim> claim = known.disk == nullptr ? std::nullopt : TakeIdle(known.block);
-    if (!claim.has_value()) return absl::UnavailableError(Concat("block ", id, " is in use"));
+    if (!claim.has_value()) return absl::AbortedError(Concat("block ", id, " is in use"));
+    // Repeated attempts must not keep the cleaner away.
+    claim->is_use_ = false;
     using Rank = std::optional<std::pair<uint64_t, uint64_t>>;
     const auto rank = [&](const Entry& one) -> absl::StatusOr<Rank> {
       // A replica that is gone or has a corrupt header loses, as it would at a start.
@@ -129,6 +133,7 @@ absl::Status ReplicaMap::AddFound(Entry found) {
       found.taken = true;
       std::swap(found, *claim->entry_);
     }
+    // The claim keeps a writer from creating these files again meanwhile.
     (void)ReplicaFiles::Remove(found.disk, id);
     return absl::OkStatus();
   }
@@ -317,7 +322,7 @@ ReplicaMap::Claim::~Claim() {
   entry_->pipeline_broken = false;
   entry_->eviction = Eviction::kNone;
   entry_->interrupt = nullptr;
-  entry_->used = map_->env_->Now();
+  if (is_use_) entry_->used = map_->env_->Now();
   if (entry_->disk == nullptr) map_->entries_.erase(id_);
   map_->monitor_->NotifyAll();
 }
@@ -370,6 +375,9 @@ absl::Status ReplicaMap::Claim::MoveToAnotherDisk(const OpenBlock& block) {
   absl::Status failure = absl::UnavailableError("no other disk works");
   for (const DiskHealth::Status& other : map_->disks_.all()) {
     if (other.disk == entry_->disk || other.staging() != Staging::kGood) continue;
+    // The copy that the scan has skipped there may be the better one.
+    if (const MonitorLock lock(*map_->monitor_); map_->skipped_[other.disk->path()].contains(id_))
+      continue;
     absl::StatusOr<ReplicaFiles> moved = files().ContinueOn(other.disk, block);
     failure = moved.status();
     (void)ReplicaFiles::Remove(moved.ok() ? entry_->disk : other.disk, id_);

@@ -126,6 +126,7 @@ class ReplicaMap {
   absl::StatusOr<std::optional<OpenBlock>> Examine(Disk* disk, ns::BlockId id);
   // Returns the skipped replicas of a disk whose blocks nobody has.
   std::vector<ns::BlockId> ListSkipped(const Disk* disk);
+  // Of two replicas of a block, it keeps the better one. Aborted if the block is in use.
   absl::Status AddFound(Entry found);
   absl::Status Load(ns::BlockId id, Entry* entry);
 
@@ -202,6 +203,7 @@ class ReplicaMap::Claim {
   ReplicaMap* map_;
   ns::BlockId id_;
   std::shared_ptr<Entry> entry_;  // null after a move
+  bool is_use_ = true;            // see ListIdle
 };
 
 }  // namespace jfs::blocks
