@@ -126,7 +126,7 @@ Deployment* Installation::LoadMoment(const WayBack& moment, bool clone) {
   if (dice.Percent(50) && clocks_agree) {
     history += " by time";
     if (Deployment* const loaded = book.Load(mirror, {.time = moment.time}, clone)) return loaded;
-    if (!clock_stepped) Violate("procedure", "a retained time is refused");
+    if (!clock_stepped && !moment.precedes_gap) Violate("procedure", "a retained time is refused");
   }
   return book.Load(mirror, {.position = moment.position.packed}, clone);
 }

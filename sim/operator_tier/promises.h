@@ -18,6 +18,8 @@ struct WayBack {
   Runbook::Mirror* mirror = nullptr;
   ns::Position position = {};
   WallMillis time = {};
+  // The mirror has lost the next change, so it cannot know that `time` came before that.
+  bool precedes_gap = false;
 };
 
 // The record of which bytes are owed to users, backups and retained moments, and until when. Most

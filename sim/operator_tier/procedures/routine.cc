@@ -149,6 +149,7 @@ void Finalize(Installation* in) {
 void OverflowOutbox(Installation* in) {
   in->production().Require(ns::SetMirror{.on = true, .outbox_bytes = 64 << 10});
   const FileRecords mirrored = in->users.files();
+  if (!in->promises.all().empty()) in->promises.all().back().precedes_gap = true;
   in->cluster->SetMirrorLink(false);
   in->faults.Await("a stale mirror", [&] {
     const std::string value = BlockContent(in->world->now().value, "", 0, 8 << 10);
