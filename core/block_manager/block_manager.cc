@@ -17,6 +17,8 @@ namespace jfs::blocks {
 namespace {
 
 constexpr size_t kMaxListed = 16;  // cached copies of a block
+// Each further copy costs one fetch from the store, which so many hosts then share.
+constexpr size_t kHostsPerCopy = 8;
 
 // Limit for the rows behind one response. The server asks again for the rest.
 constexpr uint32_t kMaxListedRows = 10'000;
@@ -349,27 +351,40 @@ void BlockManager::NoteFavored(ns::BlockId block, const std::string& pipeline) {
   if (favored_.size() > kMaxFavoredBlocks) favored_.erase(favored_.begin());
 }
 
-std::vector<const DataServerInfo*> BlockManager::HomesOf(ns::BlockId block, size_t count) const {
+void BlockManager::AddHomes(ns::BlockId block, size_t count,
+                            std::vector<const DataServerInfo*>* servers) const {
+  if (servers->size() >= count) return;
   std::vector<const DataServerInfo*> homes = servers_.RankFor(block, count);
-  const auto pipeline = favored_.find(block);
-  if (pipeline == favored_.end()) return homes;
-  for (const DataServerInfo* const server : servers_.FindReady(ns::ServersIn(pipeline->second))) {
-    if (!server->takes_readers()) continue;
-    std::erase(homes, server);
-    homes.insert(homes.begin(), server);
+  if (const auto pipeline = favored_.find(block); pipeline != favored_.end()) {
+    for (const DataServerInfo* const server : servers_.FindReady(ns::ServersIn(pipeline->second))) {
+      if (server->takes_readers()) homes.insert(homes.begin(), server);
+    }
   }
-  return homes;
+  for (const DataServerInfo* const home : homes) {
+    if (servers->size() < count && std::ranges::count(*servers, home) == 0)
+      servers->push_back(home);
+  }
+}
+
+size_t BlockManager::NoteReader(const ns::BlockLocations& file, const NetworkPlace& reader) const {
+  // Each task opens the whole file, but reads one block of it.
+  const uint64_t blocks =
+      (std::max<uint64_t>(file.file_length, 1) - 1) / std::max<uint64_t>(file.block_size, 1) + 1;
+  return 1 +
+         demand_.NoteReader(file.file_id, reader.address, servers_.now()) / blocks / kHostsPerCopy;
 }
 
 std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
                                                         const NetworkPlace& reader,
-                                                        bool for_scheduler, size_t count) const {
+                                                        bool for_scheduler, size_t count,
+                                                        size_t copies) const {
   // The largest extent stands for the block.
   ns::Extent largest = block.object.last();
   for (const ns::Extent& extent : block.object.base) {
     if (extent.bytes() > largest.bytes()) largest = extent;
   }
   std::vector<const DataServerInfo*> found = servers_.FindReady(caches_.Find(largest.stamp));
+  if (copies > 1) AddHomes(block.id, copies, &found);
   // Readers at the same distance spread over the copies.
   const uint64_t spread = HashCombine(Hash64(reader.address), block.id);
   std::ranges::sort(found, {}, [&](const DataServerInfo* server) {
@@ -377,13 +392,10 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
                       HashCombine(Hash64(server->id), spread));
   });
   if (found.size() < (for_scheduler ? 1 : count)) {
-    std::vector<const DataServerInfo*> homes = HomesOf(block.id, count);
-    std::erase_if(homes,
-                  [&](const DataServerInfo* home) { return std::ranges::count(found, home) > 0; });
-    homes.resize(std::min(homes.size(), count - found.size()));
-    std::ranges::stable_sort(homes, {},
+    const auto first_group = static_cast<ptrdiff_t>(found.size());
+    AddHomes(block.id, count, &found);
+    std::ranges::stable_sort(found.begin() + first_group, found.end(), {},
                              [&](const DataServerInfo* home) { return home->DistanceTo(reader); });
-    found.insert(found.end(), homes.begin(), homes.end());
   }
   found.resize(std::min(found.size(), for_scheduler ? kMaxListed : count));
   return found;

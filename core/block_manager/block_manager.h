@@ -17,6 +17,7 @@
 #include "core/block_manager/block_recovery.h"
 #include "core/block_manager/cache_map.h"
 #include "core/block_manager/data_server_registry.h"
+#include "core/block_manager/read_demand.h"
 #include "core/blocks/block_token.h"
 #include "core/blocks/master_protocol.h"
 #include "core/ns/api/reply.h"
@@ -91,11 +92,15 @@ class BlockManager {
   // Returns up to `count` ready servers at which a stored block is read: first those that have
   // cached it, and then those that should. Each group begins with the nearest to `reader`.
   // A scheduler takes every location for a replica, so for it the second group is left out if the
-  // first is not empty, and the first may be longer.
+  // first is not empty, and the first may be longer. If fewer than `copies` have cached it, some
+  // that have not join the first group, so that their readers make more copies.
   static constexpr size_t kReaders = 3;
   std::vector<const DataServerInfo*> Locate(const ns::Block& block, const NetworkPlace& reader,
-                                            bool for_scheduler = false,
-                                            size_t count = kReaders) const;
+                                            bool for_scheduler = false, size_t count = kReaders,
+                                            size_t copies = 1) const;
+  // Notes that a client opens a file, and returns how many cached copies of each block its recent
+  // readers need. It changes nothing but that estimate.
+  size_t NoteReader(const ns::BlockLocations& file, const NetworkPlace& reader) const;
   // A block is written to the servers that its writer favors. They are the ones that should cache
   // it, for as long as this master remembers.
   void NoteFavored(ns::BlockId block, const std::string& pipeline);
@@ -154,8 +159,8 @@ class BlockManager {
   bool IsForeign(uint64_t cluster) const;
   void KeepEarlyHeartbeat(const DataServerInfo& server, Micros now);
   bool IsExcluded(const DataServerInfo& server) const;
-  // Returns at least `count` servers that should cache a block, if there are so many.
-  std::vector<const DataServerInfo*> HomesOf(ns::BlockId block, size_t count) const;
+  // Adds servers that should cache a block, until there are `count`, or no more.
+  void AddHomes(ns::BlockId block, size_t count, std::vector<const DataServerInfo*>* servers) const;
   // Returns the tasks that concern the server itself.
   Tasks OrdersFor(const std::string& server, Micros now) const;
   Tasks Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now);
@@ -169,6 +174,7 @@ class BlockManager {
   // The last heartbeat of each server from before the cluster was known, by id.
   std::map<std::string, DataServerInfo> early_heartbeats_;
   CacheMap caches_;
+  mutable ReadDemand demand_;
   uint64_t cluster_ = 0;
   ns::ClusterMode cluster_mode_;
   uint64_t mirrored_stamp_ = UINT64_MAX;         // see MasterResponse

@@ -1,5 +1,6 @@
 #include "core/block_manager/block_manager.h"
 
+#include <map>
 #include <string>
 #include <variant>
 #include <vector>
@@ -7,14 +8,22 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "core/base/concat.h"
+#include "core/block_manager/file_locator.h"
 #include "core/ns/api/cluster_version.h"
 #include "core/ns/testing/test_world.h"
 
 namespace jfs::blocks {
 namespace {
 
+using testing::_;
+using testing::AllOf;
+using testing::Each;
 using testing::ElementsAre;
 using testing::IsEmpty;
+using testing::Lt;
+using testing::Pair;
+using testing::SizeIs;
 using Action = RecoveryTask::Action;
 
 class BlockManagerTest : public testing::Test {
@@ -91,6 +100,23 @@ class LocalityTest : public BlockManagerTest {
       ids.push_back(server->id);
     return ids;
   }
+  // So many hosts without a data server open a file, whose first block only a1 has cached. Returns
+  // how many are sent to each server.
+  std::map<std::string, int> OpenFrom(int hosts, uint64_t blocks, ns::InodeId id = 7) {
+    manager_.caches().Apply("a1", {.sequence = 1, .added = {9}});
+    const ns::BlockLocations file{
+        .file_length = blocks * 100,
+        .block_size = 100,
+        .blocks = {{.id = 1, .bytes = 100, .object = {.volume = 1, .stamp = 9}}},
+        .file_id = id};
+    std::map<std::string, int> readers;
+    for (int host = 0; host < hosts; ++host) {
+      const LocatedFile located =
+          LocateFile(manager_, 1, file, "", {Concat("10.0.0.", host), "/c"});
+      ++readers[located.blocks.at(0).servers.at(0)->id];
+    }
+    return readers;
+  }
 };
 
 TEST_F(LocalityTest, PipelinesBeginAtTheWriterAndSpanTwoRacks) {
@@ -109,9 +135,20 @@ TEST_F(LocalityTest, CachedCopiesComeFirstAndTheNearestOfThem) {
   EXPECT_EQ(Locate({}, /*for_scheduler=*/true).size(), 3u);
   for (const char* id : {"a1", "b2"}) manager_.caches().Apply(id, {.sequence = 1, .added = {9}});
   EXPECT_THAT(Locate({"a3", "/a"}, /*for_scheduler=*/true), ElementsAre("a1", "b2"));
-  EXPECT_THAT(Locate({"b2", "/a"}, /*for_scheduler=*/false), ElementsAre("b2", "a1", testing::_));
+  EXPECT_THAT(Locate({"b2", "/a"}, /*for_scheduler=*/false), ElementsAre("b2", "a1", _));
   manager_.servers().Leave("a1");
   EXPECT_THAT(Locate({"a1", "/a"}, /*for_scheduler=*/true), ElementsAre("b2"));
+}
+
+TEST_F(LocalityTest, AFileThatManyHostsReadSpreads) {
+  OpenFrom(120, /*blocks=*/1);
+  EXPECT_THAT(OpenFrom(120, /*blocks=*/1), AllOf(SizeIs(6), Each(Pair(_, Lt(40)))));
+  EXPECT_THAT(Locate({}, /*for_scheduler=*/true), ElementsAre("a1"));
+}
+
+TEST_F(LocalityTest, FewHostsAndTheTasksOfALargeFileStayWithTheCachedCopy) {
+  for (int i = 0; i < 100; ++i) EXPECT_THAT(OpenFrom(7, /*blocks=*/1), ElementsAre(Pair("a1", 7)));
+  EXPECT_THAT(OpenFrom(120, /*blocks=*/120, /*id=*/8), ElementsAre(Pair("a1", 120)));
 }
 
 TEST_F(BlockManagerTest, AServerCannotChooseItsLimits) {

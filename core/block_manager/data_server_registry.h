@@ -60,6 +60,7 @@ class DataServerRegistry {
   // Returns those of the servers with these ids that serve clients now, in the same order.
   std::vector<const DataServerInfo*> FindReady(const std::vector<std::string>& ids) const;
 
+  Micros now() const { return now_; }
   // Returns whether this cluster has, or had, data servers.
   bool exist() const { return last_heard_ != Micros(); }
   // Returns whether a writer that found no server should retry: one is expected soon, or has

@@ -57,6 +57,7 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
   const bool stored = open && writers == "" && last.object.exists();
   LocatedFile out{.last_complete = file.last_block.has_value() && (!open || stored),
                   .length = file.file_length + (stored ? last.bytes : 0)};
+  const size_t copies = writers.has_value() ? manager.NoteReader(file, reader) : 1;
   const auto locate = [&](const ns::Block& block, uint64_t offset) {
     const bool is_last = file.last_block.has_value() && block.id == last.id;
     const bool written = is_last && !out.last_complete;
@@ -73,7 +74,7 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
       located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
     } else if (block.object.exists() && block.bytes > 0) {
       located.servers =
-          manager.Locate(block, reader, /*for_scheduler=*/!writers.has_value(), locations);
+          manager.Locate(block, reader, /*for_scheduler=*/!writers.has_value(), locations, copies);
     }
     return located;
   };
