@@ -96,7 +96,12 @@ SegmentFetcher::Order Readahead::OrderAt(uint64_t at) const {
 }
 
 std::shared_ptr<const Segment> Readahead::Fetch(SegmentFetcher::Order order) {
-  if (sums_ == nullptr || !sums_->Covers(order.begin, order.end)) {
+  // A whole object comes with its checksums.
+  if (order.begin == 0 && order.end == stored_.extent.bytes())
+    return context_.fetcher->Fetch(std::move(order));
+  const auto covered = [&] { return sums_ != nullptr && sums_->Covers(order.begin, order.end); };
+  if (!covered()) sums_ = context_.fetcher->trailers().Find(stored_);
+  if (!covered()) {
     const uint64_t end = std::min(limit_, RoundUp(order.begin + kWindowsOfSums * window_));
     sums_ = std::make_shared<SharedSums>(context_.env, order.begin, std::max(order.end, end));
   }

@@ -13,6 +13,7 @@
 #include "core/blocks/task_group.h"
 #include "core/data_node/cache/cache_disk.h"
 #include "core/data_node/store/stored_object.h"
+#include "core/data_node/store/trailer_cache.h"
 
 namespace jfs::blocks {
 
@@ -48,7 +49,13 @@ class SegmentFetcher {
  public:
   // The pointers must outlive the fetcher, and `tasks` must be joined before it is destroyed.
   SegmentFetcher(Env* env, TaskGroup* tasks, const CacheOptions& options)
-      : env_(env), tasks_(tasks), options_(options), monitor_(env->NewMonitor()) {}
+      : env_(env),
+        tasks_(tasks),
+        options_(options),
+        trailers_(env, options.readahead_memory / 8),
+        monitor_(env->NewMonitor()) {}
+
+  TrailerCache& trailers() { return trailers_; }
 
   struct Order {
     StoredObject stored;
@@ -96,6 +103,7 @@ class SegmentFetcher {
   Env* const env_;
   TaskGroup* const tasks_;
   const CacheOptions options_;
+  TrailerCache trailers_;
   const std::unique_ptr<Monitor> monitor_;        // guards all below; taken before a segment's
   std::list<std::shared_ptr<Segment>> segments_;  // that use memory, the oldest first
   std::map<uint64_t, uint64_t> readers_;          // by the second in which they have last asked

@@ -130,16 +130,22 @@ bool SharedSums::Covers(uint64_t begin, uint64_t end) const {
 }
 
 absl::Status SharedSums::Read(const StoredObject& stored, uint64_t begin, std::string* sums) {
-  const MonitorLock lock(*monitor_);
-  if (!std::exchange(requested_, true)) {
-    monitor_->Unlock();
-    std::string all(ChunksOf(end_ - begin_) * kSumBytes, '\0');
-    const absl::Status read = ReadSumsAt(env_, stored, begin_, &all);
-    monitor_->Lock();
-    sums_ = read.ok() ? absl::StatusOr<std::string>(std::move(all)) : read;
-    monitor_->NotifyAll();
+  const bool whole = begin_ == 0 && end_ == stored.extent.bytes();
+  {
+    const MonitorLock lock(*monitor_);
+    if (!std::exchange(requested_, true)) {
+      monitor_->Unlock();
+      std::string all(ChunksOf(end_ - begin_) * kSumBytes, '\0');
+      const absl::Status read =
+          whole ? stored.ReadTrailer(&all).status() : ReadSumsAt(env_, stored, begin_, &all);
+      monitor_->Lock();
+      sums_ = read.ok() ? absl::StatusOr<std::string>(std::move(all)) : read;
+      monitor_->NotifyAll();
+    }
+    lock.Await([this] { return sums_.has_value(); });
   }
-  lock.Await([this] { return sums_.has_value(); });
+  // One corrupt checksum must not cost the other chunks.
+  if (whole && absl::IsDataLoss(sums_->status())) return ReadSumsAt(env_, stored, begin, sums);
   JFS_RETURN_IF_ERROR(sums_->status());
   sums->assign(**sums_, (begin - begin_) / kChunkBytes * kSumBytes, sums->size());
   return absl::OkStatus();

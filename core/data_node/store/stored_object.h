@@ -47,7 +47,7 @@ struct StoredObject {
 };
 
 // The checksums of the whole chunks [begin, end) of an object. One request fetches them for several
-// reads. Any thread may call any function.
+// reads. Those of a whole object are verified. Any thread may call any function.
 class SharedSums {
  public:
   SharedSums(Env* env, uint64_t begin, uint64_t end)
@@ -63,7 +63,7 @@ class SharedSums {
   const uint64_t begin_, end_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool requested_ = false;
-  std::optional<absl::StatusOr<std::string>> sums_;
+  std::optional<absl::StatusOr<std::string>> sums_;  // constant once it is set
 };
 
 }  // namespace jfs::blocks
