@@ -208,8 +208,8 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
 
 // ---- Parts ----
 
-void BlockReader::Expect(uint64_t begin, uint64_t end, bool certain) {
-  expected_ = {begin, end, certain};
+void BlockReader::Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker) {
+  expected_ = {begin, end, certain, seeker};
   for (Part& part : parts_) part.readahead.reset();
 }
 
@@ -225,8 +225,10 @@ Readahead* BlockReader::ReadaheadOf(Part* part) {
     part->readahead = std::make_unique<Readahead>(*context_, part->stored, file_id_, policy_);
     const uint64_t begin = std::max(expected_.begin, part->start());
     const uint64_t end = std::min(expected_.end, part->end);
-    if (begin < end)
-      part->readahead->Expect(begin - part->start(), end - part->start(), expected_.certain);
+    if (begin < end) {
+      part->readahead->Expect(begin - part->start(), end - part->start(), expected_.certain,
+                              begin == expected_.begin ? expected_.seeker : nullptr);
+    }
   }
   return part->readahead.get();
 }

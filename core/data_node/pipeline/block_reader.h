@@ -55,7 +55,7 @@ class BlockReader {
   // Returns how many bytes may be read. The object can have more, which a truncation has removed.
   uint64_t bytes() const { return bytes_; }
   // As Readahead::Expect.
-  void Expect(uint64_t begin, uint64_t end, bool certain);
+  void Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker = nullptr);
 
   // Returns the checksum of the first `bytes` bytes. For all of an object, that needs no request
   // to the store. REQUIRES: bytes <= bytes().
@@ -113,6 +113,7 @@ class BlockReader {
   struct Expected {
     uint64_t begin = 0, end = 0;
     bool certain = false;
+    SeekingClient* seeker = nullptr;
   };
 
   static absl::StatusOr<BlockReader> OpenReplica(const Context& context, const BlockToken& token,

@@ -20,6 +20,9 @@ constexpr uint64_t kSegmentsInWindow = 8, kSmallSegmentsInWindow = 32;
 constexpr uint64_t kWindowsOfSums = 4;
 // The window of a stream is so many times what it has taken.
 constexpr uint64_t kGrowth = 3;
+// A seeker's steps are multiples of this part of a full window, which is a packet.
+constexpr uint64_t kStepsInWindow = 128;
+constexpr Duration kLeastGrace = 2 * kMillisecond, kMostGrace = 20 * kMillisecond;
 
 }  // namespace
 
@@ -45,12 +48,17 @@ uint64_t Readahead::CachedUntil(uint64_t begin, uint64_t end) const {
   return cache_ == nullptr ? begin : cache_->CachedUntil(item_.key, begin, end);
 }
 
-void Readahead::Expect(uint64_t begin, uint64_t end, bool certain) {
+void Readahead::Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker) {
   // A store takes no longer for a small segment than for a byte.
   certain_ = certain || end - begin <= options_.readahead_bytes / kSmallSegmentsInWindow;
   first_ = next_ = begin;
   wanted_end_ = end;
   limit_ = RoundUp(end);
+  seeker_ = certain_ ? nullptr : seeker;
+  if (seeker_ != nullptr) {
+    limit_ = begin;
+    return;
+  }
   if (!certain && begin == 0) window_ = context_.fetcher->TakeWindow(item_.file_id);
   if (!certain || cache_ == nullptr) return;
   // A client that reads one range after the other will find the next one in the cache.
@@ -74,12 +82,44 @@ uint64_t Readahead::ShareOf(uint64_t bytes) {
   return std::min(options_.readahead_bytes, bytes / context_.fetcher->CountReaders(&mark_));
 }
 
+absl::Status Readahead::CheckSeeker(Duration grace) {
+  if (!seeker_->AwaitHangUp(grace)) return absl::OkStatus();
+  return absl::UnavailableError("the client has closed the connection");
+}
+
+absl::Status Readahead::MeasureRun(uint64_t at) {
+  context_.fetcher->NoteRun(item_.file_id, at - std::min(first_, at));
+  if (seeker_ == nullptr || at < next_check_ || at >= limit_) return absl::OkStatus();
+  next_check_ = at + (limit_ - first_) / 8;
+  // Without such pauses, the buffers of the socket would take all, and no guess would ever shrink.
+  return CheckSeeker(kLeastGrace);
+}
+
+absl::Status Readahead::ExtendRun(uint64_t at) {
+  const uint64_t taken = at - std::min(first_, at);
+  const uint64_t step = std::max(options_.readahead_bytes / kStepsInWindow, options_.page_bytes);
+  uint64_t run =
+      taken < step / 2 ? step / 2 : std::max(taken * 3 / 2 / step, taken / step + 1) * step;
+  if (scan_from_ == 0) {
+    seeker_->LimitBuffering();
+    const uint64_t last =
+        std::min(context_.fetcher->FindRun(item_.file_id), options_.readahead_bytes);
+    if (last > taken) run = last;
+    scan_from_ = std::max(2 * last, options_.readahead_bytes / 4);
+  }
+  // A client that has its bytes needs a moment to read them. One that wants more pays for that.
+  if (taken > 0)
+    JFS_RETURN_IF_ERROR(CheckSeeker(std::clamp(last_wait_ / 4, kLeastGrace, kMostGrace)));
+  next_check_ = std::max(at + step / 2, first_ + run / 2);
+  if (taken >= scan_from_) seeker_ = nullptr;
+  limit_ = RoundUp(seeker_ == nullptr ? wanted_end_ : std::min(first_ + run, wanted_end_));
+  return absl::OkStatus();
+}
+
 void Readahead::Grow(uint64_t at) {
   const uint64_t taken = at - std::min(first_, at);
-  // After a seek, the first bytes only fill the buffers of the socket.
-  const bool sequential = first_ == 0 || taken >= options_.readahead_bytes / kSmallSegmentsInWindow;
   const uint64_t wanted =
-      certain_ ? limit_ - std::min(limit_, first_) : taken * (sequential ? kGrowth : 1);
+      certain_ || seeker_ != nullptr ? limit_ - std::min(limit_, first_) : taken * kGrowth;
   window_ = std::min(std::max(wanted, window_), ShareOf(options_.readahead_memory));
 }
 
@@ -91,7 +131,8 @@ SegmentFetcher::Order Readahead::OrderAt(uint64_t at) const {
           .item = item_,
           .cache = cache_,
           .begin = at / options_.page_bytes * options_.page_bytes,
-          .end = std::min(limit_, RoundUp(at + bytes)),
+          // A small rest is not worth a request of its own.
+          .end = at + bytes * 3 / 2 >= limit_ ? limit_ : RoundUp(at + bytes),
           .wanted_end = wanted_end_};
 }
 
@@ -126,6 +167,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
     planned_ = 0;
   };
   if (std::exchange(next_, end) != begin) start_over();
+  if (scan_from_ != 0) JFS_RETURN_IF_ERROR(MeasureRun(begin));
   out->data.clear();
   out->data.reserve(end - begin);
   out->sums.clear();
@@ -142,6 +184,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
         continue;
       }
     }
+    if (!requested && seeker_ != nullptr && at >= limit_) JFS_RETURN_IF_ERROR(ExtendRun(at));
     const bool waits = !requested || !segments_.front()->arrived();
     if (waits) Grow(at);
     if (!requested) {
@@ -152,7 +195,9 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
     }
     FillWindow(at);
     const Segment& segment = *segments_.front();
+    const Micros began = context_.env->Now();
     const absl::StatusOr<std::shared_ptr<const Chunks>> chunks = segment.Await();
+    if (!requested) last_wait_ = context_.env->Now() - began;
     if (!chunks.ok() || *chunks == nullptr) {
       start_over();
       // An old failure says nothing about the store now.

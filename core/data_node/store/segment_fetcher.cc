@@ -15,6 +15,8 @@ namespace {
 constexpr Duration kSegmentIdleTime = kSecond;
 // Each segment takes threads, so a small one counts as this part of the memory.
 constexpr uint64_t kMostSegments = 256;
+// A query processes one row group before it seeks to the next.
+constexpr Duration kRunLifetime = 60 * kSecond;
 constexpr Duration kMemoryPoll = 20 * kMillisecond;
 
 }  // namespace
@@ -152,6 +154,17 @@ uint64_t SegmentFetcher::TakeWindow(ns::InodeId file_id) {
   Window& window = windows_[file_id % windows_.size()];
   const bool fresh = window.file_id == file_id && env_->Now() <= window.left + kSegmentIdleTime;
   return fresh ? std::exchange(window.bytes, 0) : 0;
+}
+
+void SegmentFetcher::NoteRun(ns::InodeId file_id, uint64_t bytes) {
+  const MonitorLock lock(*monitor_);
+  runs_[file_id % runs_.size()] = {file_id, bytes, env_->Now()};
+}
+
+uint64_t SegmentFetcher::FindRun(ns::InodeId file_id) {
+  const MonitorLock lock(*monitor_);
+  const Window& run = runs_[file_id % runs_.size()];
+  return run.file_id == file_id && env_->Now() <= run.left + kRunLifetime ? run.bytes : 0;
 }
 
 }  // namespace jfs::blocks

@@ -86,6 +86,11 @@ class SegmentFetcher {
   void LeaveWindow(ns::InodeId file_id, uint64_t bytes);
   uint64_t TakeWindow(ns::InodeId file_id);
 
+  // How many bytes a stream has taken since its seek. FindRun returns the latest figure for a file,
+  // or 0.
+  void NoteRun(ns::InodeId file_id, uint64_t bytes);
+  uint64_t FindRun(ns::InodeId file_id);
+
  private:
   struct Window {
     ns::InodeId file_id = 0;
@@ -109,6 +114,7 @@ class SegmentFetcher {
   std::map<uint64_t, uint64_t> readers_;          // by the second in which they have last asked
   std::array<Streak, 256> streaks_ = {};          // by the remainders of their stamps
   std::array<Window, 256> windows_ = {};          // by the remainders of their files
+  std::array<Window, 256> runs_ = {};             // likewise
 };
 
 }  // namespace jfs::blocks

@@ -24,6 +24,8 @@ class LocalNode {
         node_(blocks::DataNode::Open(&env_, {disk_.get()}, &masters_,
                                      OpenStores(namespaces).value(), options)
                   .value()) {}
+  // Readers fetch in the background.
+  ~LocalNode() { context().tasks->Join(); }
 
   const blocks::Context& context() const { return node_->context(); }
   blocks::Volumes& volumes() const { return *context().volumes; }

@@ -38,6 +38,27 @@ std::string NameOf(const transfer::Block& block) {
   return Concat("block ", block.id, " with generation stamp ", block.generation_stamp);
 }
 
+class SeekingStream final : public blocks::SeekingClient {
+ public:
+  explicit SeekingStream(Stream* stream) : stream_(stream) {}
+  // The connection may serve other reads.
+  ~SeekingStream() override {
+    if (limited_) stream_->LimitUnsent(0);
+  }
+  SeekingStream(const SeekingStream&) = delete;
+  SeekingStream& operator=(const SeekingStream&) = delete;
+
+  void LimitBuffering() override {
+    limited_ = true;
+    stream_->LimitUnsent(kSmallPacketBytes);
+  }
+  bool AwaitHangUp(Duration timeout) override { return stream_->AwaitHangUp(timeout); }
+
+ private:
+  Stream* const stream_;
+  bool limited_ = false;
+};
+
 // Sends the packets of one read.
 class BlockSender {
  public:
@@ -196,6 +217,7 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
   ++services.counters->reads;
   const uint64_t length = request.length;
   uint64_t end = request.offset + length;
+  SeekingStream seeker(stream);
   absl::StatusOr<BlockReader> reader = OpenBlock(services, request.block, request.token, end);
   // A lost tail must not hide the bytes before it. The client gets those, and then an error.
   absl::Status whole = reader.status();
@@ -219,7 +241,10 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
   const SumFormat format =
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
-  if (length > 0) reader->Expect(begin, end, /*certain=*/end < reader->bytes());
+  if (length > 0) {
+    reader->Expect(begin, end,
+                   /*certain=*/end<reader->bytes(), request.offset> 0 ? &seeker : nullptr);
+  }
   BlockSender sender(format, packet_bytes, &*reader, stream);
   JFS_RETURN_IF_ERROR(sender.Send(begin, end, services.counters));
   if (end < request.offset + length) return whole;

@@ -1,6 +1,8 @@
 #include "server/data/transfer/stream.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
@@ -155,6 +157,11 @@ absl::Status Stream::Send(std::initializer_list<std::string_view> parts) {
   std::string sealed;
   for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(sasl_->Seal(part, &sealed));
   return Sent(net::SendAll(socket_.get(), {sealed}, wait));
+}
+
+void Stream::LimitUnsent(int bytes) {
+  // Without it, only readahead is less exact.
+  (void)setsockopt(socket_.get(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof(bytes));
 }
 
 absl::Status Stream::Protect(std::unique_ptr<transfer::SaslStream> sasl) {

@@ -59,6 +59,13 @@ class Stream {
   absl::Status SendFile(std::initializer_list<std::string_view> parts, int file, uint64_t offset,
                         uint64_t bytes);
 
+  // From now on, Send waits while more than `bytes` have not left the socket. 0: the default.
+  void LimitUnsent(int bytes);
+  // Returns whether the client closes its side, or the connection breaks, within `timeout`.
+  bool AwaitHangUp(Duration timeout) {
+    return Await(POLLRDHUP, timeout, /*until_interrupt=*/false);
+  }
+
   // From now on, all bytes pass through `sasl`, also those that are not consumed yet. With
   // null, nothing changes.
   absl::Status Protect(std::unique_ptr<transfer::SaslStream> sasl);

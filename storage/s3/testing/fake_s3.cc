@@ -160,6 +160,11 @@ void FakeS3::BeginUpload(const std::string& path, absl::Duration age) {
   bucket_.BeginUpload(path, WallMillis(os::WallNow().value - absl::ToInt64Milliseconds(age)));
 }
 
+uint64_t FakeS3::RangeBytes() const {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return range_bytes_;
+}
+
 size_t FakeS3::CountHeader(const std::string& name) const {
   const std::lock_guard<std::mutex> lock(mutex_);
   return headers_.count(name);
@@ -231,6 +236,7 @@ void FakeS3::Answer(const httplib::Request& request, httplib::Response& response
   const std::lock_guard<std::mutex> lock(mutex_);
   for (const s3::Header& header : decoded.headers) headers_.insert(header.name);
   SetAnswer(request, response, bucket_.Serve(decoded, os::WallNow()));
+  for (const auto& [first, last] : request.ranges) range_bytes_ += last - first + 1;
 }
 
 }  // namespace jfs::storage

@@ -55,6 +55,7 @@ class FakeS3 {
 
   // The requests so far, without the values of upload ids: "PUT /bucket/a?partNumber=1&uploadId".
   std::vector<std::string> Requests() const;
+  uint64_t RangeBytes() const;  // that all requests with a range have asked for
   // Contents by path, such as "/bucket/a".
   std::map<std::string, std::string> Objects() const;
   void Put(const std::string& path, const std::string& content);
@@ -94,6 +95,7 @@ class FakeS3 {
   sim::Bucket bucket_{/*min_part_bytes=*/5 << 20};
   std::vector<Rule> rules_;
   std::vector<std::string> requests_;
+  uint64_t range_bytes_ = 0;
   std::multiset<std::string> headers_;  // their names
 
   std::unique_ptr<httplib::Server> server_;
