@@ -78,10 +78,20 @@ std::string FindExcess(std::string_view method, const Cost& cost) {
 }
 
 std::vector<std::string> CostMeter::Paths() {
-  return {"/w",       "/t",           "/s",
-          DeepPath(), "/f/b",         "/f/c",
-          "/f/x",     "/f",           "/n" + DeepPath(),
-          "/p",       "/p/.snapshot", "/p/.snapshot/old"};
+  return {"/w",
+          "/t",
+          "/s",
+          DeepPath(),
+          "/f/b",
+          "/f/c",
+          "/f/x",
+          "/f",
+          "/n" + DeepPath(),
+          "/p",
+          "/p/.snapshot",
+          "/p/.snapshot/old",
+          "/a" + DeepPath(),
+          "/a" + DeepPath().substr(0, 2 * 128)};
 }
 
 CostMeter::CostMeter() {
@@ -96,6 +106,14 @@ CostMeter::CostMeter() {
   run(ns::Mkdirs{.path = "/s"}, ns::Superuser());
   run(ns::SetPermission{"/s", 01777}, ns::Superuser());
   run(ns::Mkdirs{.path = DeepPath(), .create_parent = true});
+  run(ns::Mkdirs{.path = "/a"});
+  // The largest ACL that is accepted, for new directories to inherit.
+  for (size_t bytes = 1000; bytes > 0; --bytes) {
+    std::vector<ns::AclEntry> acl;
+    for (char name = 'A'; name < 'A' + 28; ++name)
+      acl.push_back({ns::AclScope::kDefault, ns::AclType::kUser, std::string(bytes, name), 7});
+    if (world_.Run(ns::ModifyAclEntries{"/a", acl}).code == ns::Code::kOk) break;
+  }
   run(ns::Mkdirs{.path = "/w"});
   run(ns::Mkdirs{.path = "/f"});
   run(ns::Mkdirs{.path = "/p"});

@@ -290,5 +290,28 @@ TEST(AclCallsTest, Inheritance) {
   EXPECT_EQ(AclAt(world, "/t/acle/dir/sub"), "alice:supergroup 0775 " + inherited);
 }
 
+TEST(AclCallsTest, TheNamesOfAListAndTheirCopiesInOneCallAreLimited) {
+  TestWorld world;
+  world.Make("/d/");
+  const auto add = [&](char name) {
+    const std::string entry = "default:user:" + std::string(1024, name) + ":rwx";
+    return Outcome(world.Run(ModifyAclEntries{"/d", AclOf(entry)}));
+  };
+  EXPECT_EQ(add('a'), "ok");
+  EXPECT_EQ(add('b'), "ok");
+  EXPECT_EQ(add('c'),
+            "Invalid ACL: ACL has 3072 bytes of names in its default entries, which exceeds "
+            "maximum of 2048. Path: /d");
+  std::string path = "/d";
+  for (int level = 0; level < 128; ++level) path += "/a";
+  EXPECT_EQ(Outcome(world.Run(Mkdirs{.path = path + "/a", .create_parent = true})),
+            "Invalid ACL: ACL has 2048 bytes of names in its default entries, which exceeds "
+            "maximum of 2032 for a call that creates 129 directories. Path: " +
+                path + "/a");
+  EXPECT_EQ(world.Tree(), "/d/");
+  EXPECT_EQ(Outcome(world.Run(Mkdirs{.path = path, .create_parent = true})), "ok");
+  EXPECT_EQ(Outcome(world.Run(Mkdirs{.path = path + "/a"})), "ok");
+}
+
 }  // namespace
 }  // namespace jfs::ns

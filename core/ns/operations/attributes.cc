@@ -56,6 +56,9 @@ absl::StatusOr<Reply> ExecuteAcl(Transaction* tx, const CallContext& call, const
   AclOutcome outcome = change(subject);
   if (Reply* const reply = std::get_if<Reply>(&outcome)) return std::move(*reply);
   const KeptAcl& acl = std::get<KeptAcl>(outcome);
+  // A migration must follow its source.
+  if (tx->state().HasVersion(kVersion050) && !tx->state().IsMigrating(call.root))
+    JFS_RETURN_IF_REFUSED(CheckAclGrowth(subject, acl));
   const bool removed = std::string_view(operation) == "removeAcl";
   tx->AddEvent(call.root, {.kind = FileEvent::Kind::kAcl,
                            .path = subject.path,

@@ -50,6 +50,12 @@ uint64_t CountOf(const Entries& entries, AclScope scope) {
                     [scope](const AclEntry& entry) { return entry.scope == scope; }));
 }
 
+size_t NameBytesOf(const Entries& entries, AclScope scope) {
+  size_t bytes = 0;
+  for (const AclEntry& entry : entries) bytes += entry.scope == scope ? entry.name.size() : 0;
+  return bytes;
+}
+
 uint8_t ClassOf(uint16_t mode, int shift) { return static_cast<uint8_t>(mode >> shift & 7); }
 
 uint16_t ModeOf(uint16_t sticky_of, uint8_t owner, uint8_t group, uint8_t others) {
@@ -303,6 +309,29 @@ KeptAcl InheritedAcl(const std::vector<AclEntry>& parent, uint16_t mode,
   }
   if (directory) full.insert(full.end(), defaults, parent.end());
   return KeptFrom(asked, full);
+}
+
+std::optional<Reply> CheckAclGrowth(const AclSubject& inode, const KeptAcl& after) {
+  for (const AclScope scope : kScopes) {
+    const size_t bytes = NameBytesOf(after.entries, scope);
+    if (bytes <= std::max(kMaxAclNameBytes, NameBytesOf(inode.acl.entries, scope))) continue;
+    return Refused(
+        Code::kAclTooManyEntries, inode,
+        {std::to_string(bytes) + " bytes of names in its",
+         scope == AclScope::kAccess ? "access" : "default", std::to_string(kMaxAclNameBytes)});
+  }
+  return std::nullopt;
+}
+
+std::optional<Reply> CheckAclCopies(const Entries& parent, size_t directories,
+                                    std::string_view path) {
+  constexpr size_t kMaxCopiedBytes = 256 << 10;
+  const size_t bytes = NameBytesOf(parent, AclScope::kDefault);
+  if (bytes * directories <= kMaxCopiedBytes) return std::nullopt;
+  return Refused(Code::kAclTooManyEntries, {.path = std::string(path)},
+                 {std::to_string(bytes) + " bytes of names in its", "default",
+                  std::to_string(kMaxCopiedBytes / directories) + " for a call that creates " +
+                      std::to_string(directories) + " directories"});
 }
 
 Entries FullAcl(const KeptAcl& acl) {

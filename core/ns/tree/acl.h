@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -23,6 +24,10 @@ namespace jfs::ns {
 
 // How many entries of one scope (access or default) an inode may have.
 inline constexpr size_t kMaxAclEntries = 32;
+
+// HDFS has no such limit, but shares equal lists between inodes. Here each row has its own copy,
+// and the bounds on the work of a step count rows.
+inline constexpr size_t kMaxAclNameBytes = 2048;  // of all entries of one scope
 
 // What an inode keeps: its mode with the sticky bit, and the entries in order.
 struct KeptAcl {
@@ -60,6 +65,12 @@ KeptAcl WithoutAcl(KeptAcl acl);
 // used instead of the umask.
 KeptAcl InheritedAcl(const std::vector<AclEntry>& parent, uint16_t mode,
                      std::optional<uint16_t> unmasked, bool directory);
+
+// Refuses a change that makes the names of a scope grow beyond kMaxAclNameBytes.
+std::optional<Reply> CheckAclGrowth(const AclSubject& inode, const KeptAcl& after);
+// Refuses a call that would copy too much of the ACL of `path` into so many new directories.
+std::optional<Reply> CheckAclCopies(const std::vector<AclEntry>& parent, size_t directories,
+                                    std::string_view path);
 
 // Returns the whole list, as getfacl shows it, with the entries that are in the mode.
 std::vector<AclEntry> FullAcl(const KeptAcl& acl);

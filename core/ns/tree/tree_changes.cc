@@ -209,7 +209,12 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
 std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth, uint16_t mode,
                                      uint16_t last_mode, std::optional<uint16_t> unmasked,
                                      const std::string& owner) {
-  for (size_t i = at->directories.size() - 1; i < depth; ++i) {
+  const size_t existing = at->directories.size() - 1;
+  if (existing < depth && tx->state().HasVersion(kVersion050)) {
+    JFS_RETURN_IF_REFUSED(
+        CheckAclCopies(at->directories.back()->features().acl, depth - existing, at->path.text()));
+  }
+  for (size_t i = existing; i < depth; ++i) {
     Directory* const parent = at->directories.back();
     const std::string_view name = at->path.name(i);
     // A path by inode id is shorter than the one that it stands for.
