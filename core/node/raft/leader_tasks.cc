@@ -193,10 +193,8 @@ void LeaderTasks::FinishDeletes(const StepContext& step) {
       Exceeds(Knob::kMaxUnmirrored, sequence - std::min(sequence, mirror.record.mirrored));
   const bool memory_short = mirror.record.whole && mirror.outbox_bytes > kMaxHeldBytes &&
                             mirror_->recoverable(state()) < mirror.record.last;
-  // Snapshots multiply the rows that change, and an overflow would leave a gap in the retention.
-  const ns::Namespace::SnapshotStatus snapshots = state().snapshots();
-  const bool outbox_short = snapshots.counts.snapshots + snapshots.deleting > 0 &&
-                            mirror.record.IsFallingBehind(mirror.outbox_bytes);
+  // An overflow would leave a gap in the retention.
+  const bool outbox_short = mirror.record.IsFallingBehind(mirror.outbox_bytes);
   if (disks_short || memory_short || outbox_short) return;
   calls_->AddInternal(ns::FinishDeletes{config_.finish_deletes_rows});
   finish_deletes_before_ = calls_->next_number();

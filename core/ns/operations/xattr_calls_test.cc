@@ -306,6 +306,31 @@ TEST(XAttrTest, GoneWithAConcatenatedFile) {
   EXPECT_EQ(status.length, uint64_t{40} << 20);
 }
 
+TEST(XAttrTest, AStepRemovesAboutAMegabyteOfLargeAttributes) {
+  for (const bool in_snapshot : {false, true}) {
+    TestWorld world;
+    for (int i = 0; i < 20 * 32; ++i) {
+      const std::string path = "/s/t/" + std::to_string(i / 32);
+      world.Run(Mkdirs{.path = path, .create_parent = true});
+      ASSERT_EQ(Outcome(world.Run(SetXAttr{
+                    path, {{XAttrNamespace::kUser, std::to_string(i)}, std::string(16'000, 'v')}})),
+                "ok");
+    }
+    if (in_snapshot) {
+      world.Run(AllowSnapshots{"/s"});
+      ASSERT_EQ(world.Run(CreateSnapshot{"/s", "one"}).code, Code::kOk);
+    }
+    world.Run(Delete{"/s/t", true});
+    EXPECT_GE(world.FinishAllDeletes(1000), 10);
+    if (in_snapshot) {
+      ASSERT_EQ(world.Run(DeleteSnapshot{"/s", "one"}).code, Code::kOk);
+      EXPECT_GE(world.FinishAllDeletes(1000), 10);
+    }
+    EXPECT_EQ(XAttrRows(world), 0u);
+    EXPECT_EQ(world.Findings(), "");
+  }
+}
+
 TEST(XAttrTest, LongFileLosesBlocksAndAttributes) {
   TestWorld world;
   ASSERT_EQ(world.Run(ImportFile{.path = "/f", .block_size = 1 << 20, .length = 20 << 20}).code,

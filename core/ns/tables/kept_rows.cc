@@ -138,7 +138,7 @@ absl::StatusOr<std::vector<std::string>> KeptRows::FindUnneeded(SnapshotId id,
   return keys;
 }
 
-absl::Status KeptRows::Release(std::string_view index_key, std::vector<Block>* freed) {
+absl::StatusOr<uint64_t> KeptRows::Release(std::string_view index_key, std::vector<Block>* freed) {
   SnapshotRange range;
   std::string_view key;
   ParseKeptIndexKey(index_key, &range, &key);
@@ -147,19 +147,27 @@ absl::Status KeptRows::Release(std::string_view index_key, std::vector<Block>* f
   if (std::erase(after.snapshot_set, range) == 0) return CorruptRow(index_key);
   Write(key, before, after);
   if (!after.snapshot_set.empty() || static_cast<Prefix>(key[0]) != Prefix::kKeptExtent)
-    return absl::OkStatus();
+    return before.value.size();
   KeptExtent extent;
   if (!DecodeRecord(before.value, &extent)) return CorruptRow(key);
   freed->push_back({.id = BlockOfKeptKey(key), .object = std::move(extent.object)});
-  return absl::OkStatus();
+  return before.value.size();
 }
 
-absl::StatusOr<std::vector<Block>> KeptRows::CleanUp(uint64_t max_rows) {
+absl::StatusOr<std::vector<Block>> KeptRows::CleanUp(uint64_t max_rows, uint64_t bytes_per_row) {
+  // The index does not say how large a row is.
+  constexpr uint64_t kRowsAtOnce = 32;
   std::vector<Block> freed;
   for (uint64_t left = max_rows; left > 0 && !table_.deleted().empty();) {
     auto [id, deleted] = *table_.deleted().begin();
-    JFS_ASSIGN_OR_RETURN(const std::vector<std::string> keys, FindUnneeded(id, &deleted, &left));
-    for (const std::string& key : keys) JFS_RETURN_IF_ERROR(Release(key, &freed));
+    uint64_t page = std::min(left, kRowsAtOnce);
+    left -= page;
+    JFS_ASSIGN_OR_RETURN(const std::vector<std::string> keys, FindUnneeded(id, &deleted, &page));
+    left += page;
+    for (const std::string& key : keys) {
+      JFS_ASSIGN_OR_RETURN(const uint64_t bytes, Release(key, &freed));
+      left -= std::min(left, bytes / bytes_per_row);
+    }
     if (deleted.record.cursor.empty()) {
       table_.RemoveDeleted(id, &rows_);
       left -= std::min<uint64_t>(left, 1);

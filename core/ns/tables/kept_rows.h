@@ -44,9 +44,9 @@ class KeptRows {
   absl::Status KeepExtent(SnapshotSet snapshot_set, BlockId block, const KeptExtent& extent,
                           uint32_t replication);
 
-  // Cleans up after deleted snapshots, looking at up to `max_rows` index rows. Returns the extents
-  // that no snapshot needs any more.
-  absl::StatusOr<std::vector<Block>> CleanUp(uint64_t max_rows);
+  // Cleans up after deleted snapshots, looking at up to `max_rows` index rows. A kept row counts
+  // once more for each `bytes_per_row`. Returns the extents that no snapshot needs any more.
+  absl::StatusOr<std::vector<Block>> CleanUp(uint64_t max_rows, uint64_t bytes_per_row);
 
   // Returns how the usage of each root has changed since the last call.
   std::map<InodeId, SnapshotUsage> TakeCharges() { return std::exchange(charges_, {}); }
@@ -59,7 +59,8 @@ class KeptRows {
   absl::StatusOr<std::vector<std::string>> FindUnneeded(SnapshotId id,
                                                         SnapshotTable::Snapshot* deleted,
                                                         uint64_t* left) const;
-  absl::Status Release(std::string_view index_key, std::vector<Block>* freed);
+  // Returns the size of the row's value.
+  absl::StatusOr<uint64_t> Release(std::string_view index_key, std::vector<Block>* freed);
 
   SnapshotTable& table_;
   const kv::View& view_;

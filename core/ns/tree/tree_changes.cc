@@ -116,13 +116,21 @@ uint64_t ReleaseFile(Transaction* tx, const Directory* parent, std::string_view 
   return EffortOf(tx->state(), history);
 }
 
-// Removes at most *left rows whose keys start with `prefix`, and subtracts their number from *left.
-// If *left is 0 then, there may be more rows.
+// A removed row counts once more for each so many bytes, which go to the outbox and to snapshots.
+uint64_t BytesPerRow(const State& state) {
+  return state.HasVersion(kVersion050) ? 1024 : UINT64_MAX;
+}
+
+// Removes rows whose keys start with `prefix`, and subtracts their effort from *left. If *left is 0
+// then, there may be more rows.
 absl::Status RemoveRows(Transaction* tx, const SnapshotSet& snapshot_set, const std::string& prefix,
                         uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
-  for (const CopiedRow& row : rows) tx->RemoveTreeRow(snapshot_set, row.key, row.value);
-  *left -= rows.size();
+  for (const CopiedRow& row : rows) {
+    if (*left == 0) break;
+    tx->RemoveTreeRow(snapshot_set, row.key, row.value);
+    *left -= std::min(*left, 1 + row.value.size() / BytesPerRow(tx->state()));
+  }
   return absl::OkStatus();
 }
 
@@ -174,7 +182,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
                        CopyRows(tx->view(), lower, EndOf(entries), (*left + effort - 1) / effort));
   for (const CopiedRow& row : rows) {
     if (*left == 0) break;
-    *left -= std::min(*left, effort);
+    *left -= std::min(*left, effort + row.value.size() / BytesPerRow(tx->state()));
     EntryRecord entry;
     InodeId parent = 0;
     std::string_view name;
@@ -424,7 +432,8 @@ absl::Status RemoveUnlinked(Transaction* tx, uint64_t max_rows) {
   // A row that snapshots keep, or have kept, changes about so many.
   constexpr uint64_t kRowsPerKeptRow = 4;
   const uint64_t max_kept = (max_rows + kRowsPerKeptRow - 1) / kRowsPerKeptRow;
-  JFS_ASSIGN_OR_RETURN(const std::vector<Block> freed, tx->kept().CleanUp(max_kept));
+  JFS_ASSIGN_OR_RETURN(const std::vector<Block> freed,
+                       tx->kept().CleanUp(max_kept, BytesPerRow(tx->state())));
   for (const Block& block : freed) BuryExtent(tx, block.id, block.object);
 
   uint64_t left = tx->snapshots().empty() ? max_rows : max_kept;
