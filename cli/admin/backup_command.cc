@@ -48,14 +48,21 @@ using rpc::IpcClient;
 
 constexpr std::string_view kBackup = "backup";
 constexpr uint32_t kBytesInRead = 4 << 20;  // the most that a master gives at once
-constexpr auto kPauseForCheckpoint = std::chrono::milliseconds(200);
+constexpr auto kPollPause = std::chrono::milliseconds(200);
 
 // Returns the client address of the leader.
 absl::StatusOr<HostPort> FindLeader(const ServiceFlags& flags, const Service& service) {
-  const std::vector<StatusAnswer> answers = AskStatus(flags, service);
-  const std::vector<MasterLine> lines = ViewOf(answers);
-  const MasterLine* const leader = LeaderOf(lines);
-  if (leader != nullptr) return ClientAddressOf(answers, leader->node);
+  const Micros deadline = EventLoop::Now() + flags.timeout_seconds * kSecond;
+  do {
+    const std::vector<StatusAnswer> answers = AskStatus(flags, service);
+    const std::vector<MasterLine> lines = ViewOf(answers);
+    if (const MasterLine* const leader = LeaderOf(lines))
+      return ClientAddressOf(answers, leader->node);
+    // Without a master that answers, no election is under way.
+    if (std::ranges::none_of(answers, [](const auto& one) { return one.response.has_value(); }))
+      break;
+    std::this_thread::sleep_for(kPollPause);
+  } while (EventLoop::Now() < deadline);
   return absl::UnavailableError(
       "no leader serves now. -from HOST:PORT takes the backup from another master; see nameraft "
       "master status --detail");
@@ -107,7 +114,7 @@ class RemoteBackup {
         line.emplace(kBackup);
         line->Show("the master copies its state, and reads it back", 0, 0);
       }
-      std::this_thread::sleep_for(kPauseForCheckpoint);
+      std::this_thread::sleep_for(kPollPause);
     }
   }
 

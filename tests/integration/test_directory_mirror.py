@@ -171,12 +171,46 @@ def test_a_damaged_slot(check, cluster):
         check.succeeds("that position loads", cluster.jfs("-rehearse", "--at", positions[0]))
 
 
+def leader_process(cluster):
+    address = re.search(r"^LEADER (\S+)", cluster.jfs("-metaStatus").out, re.M)[1]
+    return next(master for number, master in enumerate(cluster.files.masters(), 1) if cluster.files.shown_address(number) == address)
+
+
+def test_a_backup_waits_for_the_successor_of_a_paused_leader(check, work, cluster):
+    cluster.start(flags=["--mirror-dir"], groups=None)
+    old = leader_process(cluster)
+    os.kill(old.pid, signal.SIGSTOP)
+    try:
+        check.succeeds("the backup", cluster.jfs("-backup", work / "backup"))
+    finally:
+        os.kill(old.pid, signal.SIGCONT)
+
+
+def test_a_large_delete_waits_for_the_mirror(check, cluster):
+    cluster.start("namespace.mirror.outbox-bytes=1048576", masters=1, flags=["--mirror-dir"], groups=None)
+    cluster.fs("-mkdir", "/t").must()
+    for batch in range(10):
+        cluster.fs("-mkdir", *(f"/t/{batch}-{number}{'x' * 200}" for number in range(500))).must()
+        cluster.wait_for_synced(120)
+    cluster("stop")
+    mirror, away = cluster.directory / "mirror", cluster.directory / "away"
+    mirror.rename(away)
+    cluster("start")
+    cluster.fs("-rm", "-r", "-skipTrash", "/t").must()
+    wait_for("a backlog", lambda: (leader := cluster.leader())["mirror"] == "stale" or int(leader["outbox_bytes"]) > 1 << 19)
+    cluster("stop")
+    shutil.rmtree(mirror, ignore_errors=True)
+    away.rename(mirror)
+    cluster("start")
+    cluster.wait_for_synced(120)
+    check.that("the outbox has not overflowed", "backfill" not in (cluster.directory / "log/master-1.log").read_text())
+
+
 def test_a_paused_leader_wakes_after_garbage_collection(check, cluster):
     cluster.start("namespace.mirror.retention-minutes=0", flags=["--mirror-dir"], groups=None)
     cluster.fs("-mkdir", "/before").must()
     cluster.wait_for_synced(120)
-    address = re.search(r"^LEADER (\S+)", cluster.jfs("-metaStatus").out, re.M)[1]
-    old = next(master for number, master in enumerate(cluster.files.masters(), 1) if cluster.files.shown_address(number) == address)
+    old = leader_process(cluster)
     os.kill(old.pid, signal.SIGSTOP)
     try:
         written = set(objects(cluster, "log"))
