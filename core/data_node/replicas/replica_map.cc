@@ -82,13 +82,24 @@ absl::StatusOr<std::optional<OpenBlock>> ReplicaMap::Examine(Disk* disk, ns::Blo
   if (header.ok()) return *header;
   if (absl::IsNotFound(header.status())) {
     (void)ReplicaFiles::Remove(disk, id);
+    Forget(disk, id);
     return std::nullopt;
   }
   if (!absl::IsDataLoss(header.status())) return header.status();
+  // Also if the move fails halfway: the block is then skipped until its files are gone.
+  Forget(disk, id);
   JFS_ASSIGN_OR_RETURN(const std::string path, ReplicaFiles::Quarantine(disk, {.id = id}));
   env_->Log(Env::Severity::kError, MessageOf(header.status()));
   ReportQuarantine(id, path);
   return std::nullopt;
+}
+
+void ReplicaMap::Forget(const Disk* disk, ns::BlockId id) {
+  const MonitorLock lock(*monitor_);
+  const auto at = entries_.find(id);
+  if (at == entries_.end() || at->second->disk != disk || at->second->files != nullptr) return;
+  at->second->gone = true;
+  if (!at->second->taken) entries_.erase(at);
 }
 
 std::vector<ns::BlockId> ReplicaMap::ListSkipped(const Disk* disk) {
@@ -323,7 +334,8 @@ ReplicaMap::Claim::~Claim() {
   entry_->eviction = Eviction::kNone;
   entry_->interrupt = nullptr;
   if (is_use_) entry_->used = map_->env_->Now();
-  if (entry_->disk == nullptr) map_->entries_.erase(id_);
+  if (entry_->disk == nullptr || (entry_->gone && entry_->files == nullptr))
+    map_->entries_.erase(id_);
   map_->monitor_->NotifyAll();
 }
 

@@ -110,6 +110,7 @@ class ReplicaMap {
     bool hidden = false;     // a copy that is not complete
     bool loading = false;    // a thread reads the files
     bool looked_at = false;  // so somebody may still read the files
+    bool gone = false;       // a scan has removed the files; see Forget
     bool taken = false;
     bool pipeline_broken = false;
     Eviction eviction = Eviction::kNone;
@@ -124,6 +125,9 @@ class ReplicaMap {
 
   // Returns the header of a replica. One that has none is removed or quarantined.
   absl::StatusOr<std::optional<OpenBlock>> Examine(Disk* disk, ns::BlockId id);
+  // Drops the entry whose files a scan has removed, as a restart would, unless they are open. One
+  // that is taken goes with its claim.
+  void Forget(const Disk* disk, ns::BlockId id);
   // Returns the skipped replicas of a disk whose blocks nobody has.
   std::vector<ns::BlockId> ListSkipped(const Disk* disk);
   // Of two replicas of a block, it keeps the better one. Aborted if the block is in use.
