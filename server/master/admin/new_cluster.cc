@@ -153,7 +153,8 @@ absl::Status CheckBackend(const Config& config) {
   if (config.backend != Backend::kOts) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "with namespace.backend.type=ots, a master loads the state from Tablestore. Just start it; "
-      "its namespace.meta-dir may be empty");
+      "its namespace.meta-dir may be empty. If Tablestore has lost the state, that would form an "
+      "empty cluster: see 'Restore a backup' in docs/operating/tablestore.md");
 }
 
 // Copies one file of the backup to the staged files. `copied` counts the bytes of all files.
