@@ -183,6 +183,8 @@ Ledger::Step BucketLedger::OnSearched(const ObjectOutcome& outcome) {
   }
   if (!state->has_value()) return Call(Stage::kFind, search_->Next());
   static_cast<CopyEnd&>(searched_) = **state;
+  // That backfill came later. One that the next lineage begins there must not count as done.
+  if (searched_.last < searched_.begins) searched_.begins = 0;
   return Result{.fence = searched_};
 }
 
