@@ -60,7 +60,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ad
       last && !file.open_block_bytes && last->block.bytes == file.block_size && !op.previous;
   if (!full && !SameBlock(op.previous, last)) {
     JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> before, BlockFromEnd(tx, file, 2));
-    if (!last || !SameBlock(op.previous, before)) {
+    // A block that was completed while empty is not one that an earlier attempt has added.
+    const bool ended = last && last->block.bytes == 0 && !file.open_block_bytes &&
+                       tx->state().HasVersion(kVersion050);
+    if (!last || ended || !SameBlock(op.previous, before)) {
       return Refuse(Code::kPreviousBlockMismatch,
                     {at.path, op.previous ? BlockText(*op.previous) : "null",
                      last ? BlockText(last->block) : "null"});
