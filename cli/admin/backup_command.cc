@@ -48,7 +48,7 @@ using rpc::IpcClient;
 
 constexpr std::string_view kBackup = "backup";
 constexpr uint32_t kBytesInRead = 4 << 20;  // the most that a master gives at once
-constexpr auto kPollPause = std::chrono::milliseconds(200);
+constexpr auto kBackupPoll = std::chrono::milliseconds(200);
 
 // Returns the client address of the leader.
 absl::StatusOr<HostPort> FindLeader(const ServiceFlags& flags, const Service& service) {
@@ -61,7 +61,7 @@ absl::StatusOr<HostPort> FindLeader(const ServiceFlags& flags, const Service& se
     // Without a master that answers, no election is under way.
     if (std::ranges::none_of(answers, [](const auto& one) { return one.response.has_value(); }))
       break;
-    std::this_thread::sleep_for(kPollPause);
+    std::this_thread::sleep_for(kBackupPoll);
   } while (EventLoop::Now() < deadline);
   return absl::UnavailableError(
       "no leader serves now. -from HOST:PORT takes the backup from another master; see nameraft "
@@ -114,7 +114,7 @@ class RemoteBackup {
         line.emplace(kBackup);
         line->Show("the master copies its state, and reads it back", 0, 0);
       }
-      std::this_thread::sleep_for(kPollPause);
+      std::this_thread::sleep_for(kBackupPoll);
     }
   }
 
