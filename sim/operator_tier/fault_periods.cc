@@ -12,6 +12,7 @@ namespace {
 
 // For elections, heartbeats and retries after a fault has ended.
 constexpr Duration kHealingTime = 10 * kSecond;
+constexpr Duration kSlowestRequest = 60 * kSecond;  // the most that a run draws for `late_bound`
 
 // The two others only say what a power cut does, and the operator causes those at any time.
 constexpr FaultSet PeriodicFaults() {
@@ -36,6 +37,8 @@ FaultPeriods::FaultPeriods(World* world, Probes* probes, const char* mirror) : w
     struck_.Add(kind);
     if (kind == provoked_) EndProvocation();
     Excuse(kind);
+    if (kind == FaultKind::kTablestoreSlow)
+      delayed_until_ = world_->now() + kSlowestRequest + kHealingTime;
     probes->HitOverlap({procedure_, std::string(FaultName(kind)), mirror});
   });
 }
@@ -85,7 +88,7 @@ bool FaultPeriods::Retry(absl::FunctionRef<bool()> attempt) const {
   for (;; Sleep(kSecond / 2)) {
     const Micros began = world_->now();
     if (attempt()) return true;
-    if (!Excuses(began)) return false;
+    if (!Excuses(began) && began >= delayed_until_) return false;
   }
 }
 

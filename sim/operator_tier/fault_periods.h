@@ -19,7 +19,7 @@ namespace jfs::sim {
 class FaultPeriods {
  public:
   static constexpr Duration kLongestPeriod = 20 * kSecond;
-  // Only drains and absent machines take longer.
+  // Only drains, absent machines and slow requests to the mirror take longer.
   static constexpr Duration kLongestFault = 20 * kSecond;
   // How long a block recovery waits for a data server. Only the fault data-absent outlasts that.
   static constexpr Duration kGoneTimeout = kLongestPeriod + kLongestFault + 5 * kSecond;
@@ -62,6 +62,7 @@ class FaultPeriods {
   World* const world_;
   bool active_ = false;
   Micros period_ends_, excused_until_;
+  Micros delayed_until_;  // by a slow request to the mirror, for which the masters may wait
   FaultSet struck_;
   std::optional<FaultKind> provoked_;
   std::string procedure_;
