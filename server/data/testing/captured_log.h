@@ -2,27 +2,42 @@
 #define SERVER_DATA_TESTING_CAPTURED_LOG_H_
 
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
-#include "spdlog/sinks/ringbuffer_sink.h"
+#include "spdlog/details/null_mutex.h"
+#include "spdlog/sinks/base_sink.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
 
-// Records the last lines that this process logs. No server may run while it is created or
-// destroyed.
+// Records the messages that this process logs. No server may run while it is created or destroyed.
 class CapturedLog {
  public:
   CapturedLog() { spdlog::default_logger()->sinks().push_back(sink_); }
   CapturedLog(const CapturedLog&) = delete;
   ~CapturedLog() { spdlog::default_logger()->sinks().pop_back(); }
 
-  std::vector<std::string> lines() const { return sink_->last_formatted(); }
+  std::vector<std::string> lines() const {
+    const std::lock_guard lock(sink_->mutex);
+    return sink_->lines;
+  }
 
  private:
-  const std::shared_ptr<spdlog::sinks::ringbuffer_sink_mt> sink_ =
-      std::make_shared<spdlog::sinks::ringbuffer_sink_mt>(1000);
+  // spdlog's own sinks lock inside its shared library, where ThreadSanitizer does not look.
+  struct Sink : spdlog::sinks::base_sink<spdlog::details::null_mutex> {
+    void sink_it_(const spdlog::details::log_msg& message) override {
+      const std::lock_guard lock(mutex);
+      lines.emplace_back(message.payload.data(), message.payload.size());
+    }
+    void flush_() override {}
+
+    std::mutex mutex;
+    std::vector<std::string> lines;
+  };
+
+  const std::shared_ptr<Sink> sink_ = std::make_shared<Sink>();
 };
 
 }  // namespace jfs::data_server
