@@ -355,4 +355,8 @@ JFS_NS_CODE(kMovedTooOften, 216, kSnapshotException,
             "Cannot move {0}: it, or a directory above it, has left and re-entered the existing snapshots {1} times. Delete older snapshots, or copy it")
 JFS_NS_CODE(kSnapshotsOverQuota, 217, kSnapshotException,
             "Failed to add snapshot: the snapshots of {0} keep {1} MiB of metadata, and the name quota of {2} allows {3} MiB. Delete snapshots, or raise the quota")
+JFS_NS_CODE(kAclNamesTooLong, 218, kAclException,
+            "Invalid ACL: the names in its {1} entries have {2} bytes, which exceeds maximum of {3}. Path: {0}")
+JFS_NS_CODE(kAclCopiedTooOften, 219, kAclException,
+            "Cannot create {0}: one call can copy this default ACL into at most {1} directories. Create its parents first")
 // clang-format on

@@ -300,14 +300,14 @@ TEST(AclCallsTest, TheNamesOfAListAndTheirCopiesInOneCallAreLimited) {
   EXPECT_EQ(add('a'), "ok");
   EXPECT_EQ(add('b'), "ok");
   EXPECT_EQ(add('c'),
-            "Invalid ACL: ACL has 3072 bytes of names in its default entries, which exceeds "
+            "Invalid ACL: the names in its default entries have 3072 bytes, which exceeds "
             "maximum of 2048. Path: /d");
   std::string path = "/d";
   for (int level = 0; level < 128; ++level) path += "/a";
   EXPECT_EQ(Outcome(world.Run(Mkdirs{.path = path + "/a", .create_parent = true})),
-            "Invalid ACL: ACL has 2048 bytes of names in its default entries, which exceeds "
-            "maximum of 2032 for a call that creates 129 directories. Path: " +
-                path + "/a");
+            "Cannot create " + path +
+                "/a: one call can copy this default ACL into at most 128 directories. Create its "
+                "parents first");
   EXPECT_EQ(world.Tree(), "/d/");
   EXPECT_EQ(Outcome(world.Run(Mkdirs{.path = path, .create_parent = true})), "ok");
   EXPECT_EQ(Outcome(world.Run(Mkdirs{.path = path + "/a"})), "ok");

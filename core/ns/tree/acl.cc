@@ -315,10 +315,9 @@ std::optional<Reply> CheckAclGrowth(const AclSubject& inode, const KeptAcl& afte
   for (const AclScope scope : kScopes) {
     const size_t bytes = NameBytesOf(after.entries, scope);
     if (bytes <= std::max(kMaxAclNameBytes, NameBytesOf(inode.acl.entries, scope))) continue;
-    return Refused(
-        Code::kAclTooManyEntries, inode,
-        {std::to_string(bytes) + " bytes of names in its",
-         scope == AclScope::kAccess ? "access" : "default", std::to_string(kMaxAclNameBytes)});
+    return Refused(Code::kAclNamesTooLong, inode,
+                   {scope == AclScope::kAccess ? "access" : "default", std::to_string(bytes),
+                    std::to_string(kMaxAclNameBytes)});
   }
   return std::nullopt;
 }
@@ -328,10 +327,8 @@ std::optional<Reply> CheckAclCopies(const Entries& parent, size_t directories,
   constexpr size_t kMaxCopiedBytes = 256 << 10;
   const size_t bytes = NameBytesOf(parent, AclScope::kDefault);
   if (bytes * directories <= kMaxCopiedBytes) return std::nullopt;
-  return Refused(Code::kAclTooManyEntries, {.path = std::string(path)},
-                 {std::to_string(bytes) + " bytes of names in its", "default",
-                  std::to_string(kMaxCopiedBytes / directories) + " for a call that creates " +
-                      std::to_string(directories) + " directories"});
+  return Refused(Code::kAclCopiedTooOften, {.path = std::string(path)},
+                 {std::to_string(kMaxCopiedBytes / bytes)});
 }
 
 Entries FullAcl(const KeptAcl& acl) {
