@@ -15,15 +15,20 @@ bool IsLog(const Fence& fence) {
   return fence.last > fence.kept_after || (fence.last == 0 && fence.lineage == 1);
 }
 
+void GoBackTo(const CopyEnd& end, Fence* fence) {
+  // That backfill came later. One that the next lineage begins there must not count as done.
+  if (end.copy != fence->copy || end.last < fence->begins) fence->begins = 0;
+  static_cast<CopyEnd&>(*fence) = end;
+}
+
 std::optional<Fence> ReadableCopy(const Fence& fence) {
   if (!fence.filling.has_value()) return fence;
   if (!fence.filling->before.has_value()) return std::nullopt;
   Fence out = fence;
-  static_cast<CopyEnd&>(out) = *fence.filling->before;
+  GoBackTo(*fence.filling->before, &out);
   // The cluster that made the backfill may have used ids of its own lineage. Whoever continues the
   // old copy must begin after it.
   out.lineage = std::max(fence.lineage, out.lineage);
-  out.begins = 0;
   out.parts = 0;
   out.filling.reset();
   return out;

@@ -145,6 +145,9 @@ struct RecoveryTarget {
 // Returns whether the journal is the log of a cluster, so that a master can follow it and go on.
 bool IsLog(const Fence& fence);
 
+// Replaces the end of the fence by an earlier one, which may be that of an earlier copy.
+void GoBackTo(const CopyEnd& end, Fence* fence);
+
 // Returns the fence as a recovery must read it: without a backfill that is not complete. Returns
 // nothing if there is no complete copy.
 std::optional<Fence> ReadableCopy(const Fence& fence);

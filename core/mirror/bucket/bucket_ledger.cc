@@ -182,9 +182,7 @@ Ledger::Step BucketLedger::OnSearched(const ObjectOutcome& outcome) {
         MessageOf(state.status())};
   }
   if (!state->has_value()) return Call(Stage::kFind, search_->Next());
-  static_cast<CopyEnd&>(searched_) = **state;
-  // That backfill came later. One that the next lineage begins there must not count as done.
-  if (searched_.last < searched_.begins) searched_.begins = 0;
+  GoBackTo(**state, &searched_);
   return Result{.fence = searched_};
 }
 
