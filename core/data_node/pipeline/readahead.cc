@@ -20,9 +20,6 @@ constexpr uint64_t kSegmentsInWindow = 8, kSmallSegmentsInWindow = 32;
 constexpr uint64_t kWindowsOfSums = 4;
 // The window of a stream is so many times what it has taken.
 constexpr uint64_t kGrowth = 3;
-// A seeker's steps are multiples of this part of a full window, which is a packet.
-constexpr uint64_t kStepsInWindow = 128;
-constexpr Duration kLeastGrace = 2 * kMillisecond, kMostGrace = 20 * kMillisecond;
 
 }  // namespace
 
@@ -54,8 +51,9 @@ void Readahead::Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient
   first_ = next_ = begin;
   wanted_end_ = end;
   limit_ = RoundUp(end);
-  seeker_ = certain_ ? nullptr : seeker;
-  if (seeker_ != nullptr) {
+  run_.reset();
+  if (!certain_ && seeker != nullptr) {
+    run_.emplace(context_, item_.file_id, begin, seeker);
     limit_ = begin;
     return;
   }
@@ -82,44 +80,10 @@ uint64_t Readahead::ShareOf(uint64_t bytes) {
   return std::min(options_.readahead_bytes, bytes / context_.fetcher->CountReaders(&mark_));
 }
 
-absl::Status Readahead::CheckSeeker(Duration grace) {
-  if (!seeker_->AwaitHangUp(grace)) return absl::OkStatus();
-  return absl::UnavailableError("the client has closed the connection");
-}
-
-absl::Status Readahead::MeasureRun(uint64_t at) {
-  context_.fetcher->NoteRun(item_.file_id, at - std::min(first_, at));
-  if (seeker_ == nullptr || at < next_check_ || at >= limit_) return absl::OkStatus();
-  next_check_ = at + (limit_ - first_) / 8;
-  // Without such pauses, the buffers of the socket would take all, and no guess would ever shrink.
-  return CheckSeeker(kLeastGrace);
-}
-
-absl::Status Readahead::ExtendRun(uint64_t at) {
-  const uint64_t taken = at - std::min(first_, at);
-  const uint64_t step = std::max(options_.readahead_bytes / kStepsInWindow, options_.page_bytes);
-  uint64_t run =
-      taken < step / 2 ? step / 2 : std::max(taken * 3 / 2 / step, taken / step + 1) * step;
-  if (scan_from_ == 0) {
-    seeker_->LimitBuffering();
-    const uint64_t last =
-        std::min(context_.fetcher->FindRun(item_.file_id), options_.readahead_bytes);
-    if (last > taken) run = last;
-    scan_from_ = std::max(2 * last, options_.readahead_bytes / 4);
-  }
-  // A client that has its bytes needs a moment to read them. One that wants more pays for that.
-  if (taken > 0)
-    JFS_RETURN_IF_ERROR(CheckSeeker(std::clamp(last_wait_ / 4, kLeastGrace, kMostGrace)));
-  next_check_ = std::max(at + step / 2, first_ + run / 2);
-  if (taken >= scan_from_) seeker_ = nullptr;
-  limit_ = RoundUp(seeker_ == nullptr ? wanted_end_ : std::min(first_ + run, wanted_end_));
-  return absl::OkStatus();
-}
-
 void Readahead::Grow(uint64_t at) {
   const uint64_t taken = at - std::min(first_, at);
   const uint64_t wanted =
-      certain_ || seeker_ != nullptr ? limit_ - std::min(limit_, first_) : taken * kGrowth;
+      certain_ || IsSeeking() ? limit_ - std::min(limit_, first_) : taken * kGrowth;
   window_ = std::min(std::max(wanted, window_), ShareOf(options_.readahead_memory));
 }
 
@@ -167,7 +131,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
     planned_ = 0;
   };
   if (std::exchange(next_, end) != begin) start_over();
-  if (scan_from_ != 0) JFS_RETURN_IF_ERROR(MeasureRun(begin));
+  if (run_.has_value()) JFS_RETURN_IF_ERROR(run_->Advance(begin, limit_));
   out->data.clear();
   out->data.reserve(end - begin);
   out->sums.clear();
@@ -184,7 +148,10 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
         continue;
       }
     }
-    if (!requested && seeker_ != nullptr && at >= limit_) JFS_RETURN_IF_ERROR(ExtendRun(at));
+    if (!requested && IsSeeking() && at >= limit_) {
+      JFS_ASSIGN_OR_RETURN(const uint64_t limit, run_->Extend(at, last_wait_));
+      limit_ = RoundUp(std::min(limit, wanted_end_));
+    }
     const bool waits = !requested || !segments_.front()->arrived();
     if (waits) Grow(at);
     if (!requested) {

@@ -4,23 +4,15 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 
 #include "absl/status/status.h"
 
 #include "core/data_node/context/context.h"
+#include "core/data_node/pipeline/seek_run.h"
 #include "core/data_node/store/segment_fetcher.h"
 
 namespace jfs::blocks {
-
-// The client of a stream that has begun with a seek.
-class SeekingClient {
- public:
-  virtual ~SeekingClient() = default;
-  // Its reader has missed the cache. From now on, what it has been sent should be what it has read.
-  virtual void LimitBuffering() = 0;
-  // Waits for it to close the connection, and returns whether it has.
-  virtual bool AwaitHangUp(Duration timeout) = 0;
-};
 
 // One client's read of an object in a bucket, through the cache.
 //
@@ -28,11 +20,6 @@ class SeekingClient {
 // the reader has to wait, so it follows the store's latency and the reader's speed, and only in
 // proportion to what the reader has taken, so a random read fetches little more than it asks for.
 // It shrinks when many readers compete for the memory or the cache.
-//
-// A stream that has sought usually wants one column chunk, whose length it does not tell: it asks
-// for the rest of the block, and hangs up at its next seek. It gets as much as the last such run in
-// its file took. Beyond that it gets small steps, each only if it is still there after the last
-// one, until it has proved to be a scan.
 //
 // For one thread. The context must outlive it.
 class Readahead {
@@ -46,7 +33,7 @@ class Readahead {
 
   // Says that the client has asked for [begin, end). Unless that is `certain`, it may leave at any
   // time: a stream asks for the rest of the block. Without this call, nothing is read ahead.
-  // `seeker` is null unless the stream begins with a seek, and must outlive this object.
+  // `seeker` is null unless the stream begins with a seek, and must be there in each Read.
   void Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker = nullptr);
   // Requests the first `bytes` of what is expected, while the client still reads an earlier extent.
   void Prefetch(uint64_t bytes);
@@ -66,12 +53,7 @@ class Readahead {
   std::shared_ptr<const Segment> Fetch(SegmentFetcher::Order order);
   // Returns this reader's part of `bytes`, as a limit for its window.
   uint64_t ShareOf(uint64_t bytes);
-  // These return Unavailable if the seeker has left.
-  absl::Status CheckSeeker(Duration grace);
-  // Notes that it has been sent all bytes before `at`.
-  absl::Status MeasureRun(uint64_t at);
-  // Moves the limit of a seeker that needs byte `at` from the store.
-  absl::Status ExtendRun(uint64_t at);
+  bool IsSeeking() const { return run_.has_value() && !run_->is_scan(); }
   void Grow(uint64_t at);
   void FillWindow(uint64_t at);
 
@@ -85,10 +67,8 @@ class Readahead {
   uint64_t wanted_end_ = 0;
   uint64_t limit_ = 0;  // nothing after it is read ahead
   bool certain_ = false;
-  SeekingClient* seeker_ = nullptr;  // null once it counts as a scan
-  uint64_t scan_from_ = 0;           // bytes of its run; 0 before its first miss
-  uint64_t next_check_ = 0;          // an offset at which to look whether it has left
-  Duration last_wait_ = 0;           // for the store
+  std::optional<SeekRun> run_;  // decides on limit_ after a seek
+  Duration last_wait_ = 0;      // for the store
   uint64_t window_ = 0;
   uint64_t mark_ = 0;     // for SegmentFetcher::CountReaders
   uint64_t next_ = 0;     // the end of the last read
