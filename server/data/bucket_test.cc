@@ -1,3 +1,5 @@
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -8,6 +10,7 @@
 
 #include "core/base/concat.h"
 #include "core/blocks/object_format.h"
+#include "net/hdfs/transfer/block_reader.h"
 #include "server/data/testing/block_client.h"
 #include "server/data/testing/data_client.h"
 #include "server/data/testing/staged_writes.h"
@@ -24,12 +27,7 @@ using transfer::WriteStage;
 class BucketTest : public testing::Test {
  protected:
   BucketTest() {
-    server_.config().namespaces = {{.name = FakeMasters::kNamespaceName,
-                                    .uri = "s3://bucket/dir",
-                                    .endpoint = service_.endpoint(),
-                                    .region = "us-east-1",
-                                    .access_key = FakeS3::credentials().access_key_id,
-                                    .access_secret = FakeS3::credentials().secret}};
+    server_.UseBucket(service_.endpoint(), FakeS3::credentials());
     EXPECT_EQ(server_.Serve(), absl::OkStatus());
   }
   // Returns the object with the contents of a block, and changes *block to what the masters know.
@@ -120,6 +118,29 @@ TEST_F(BucketTest, WritersGoOnWithoutTheStore) {
   ASSERT_EQ(writing.Finish(), absl::OkStatus());
   EXPECT_EQ(begun(), 3);
   EXPECT_TRUE(std::string_view(Stored(&block)).substr(0, data.size()) == data);
+}
+
+TEST_F(BucketTest, AStreamThatShutsDownItsSendingSideAfterASeekGetsAllBytes) {
+  const std::string data = RandomBytes(3 << 20, 4);
+  ClientBlock block = server_.NewBlock();
+  ASSERT_EQ(WriteNew(server_.data_port(), block, data), absl::OkStatus());
+  ASSERT_EQ(Stored(&block).size(), blocks::ObjectBytes(data.size()));
+  server_.Stop();
+  server_.config().cache_dirs.clear();
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+
+  const std::string_view rest = std::string_view(data).substr(1024);
+  DataClient client(server_.data_port());
+  auto reader = transfer::BlockReader::Begin(ReadRequest(block, 1024, rest.size()), &client);
+  ASSERT_EQ(reader.status(), absl::OkStatus());
+  ASSERT_EQ(shutdown(client.descriptor(), SHUT_WR), 0);
+  std::string read;
+  while (read.size() < rest.size()) {
+    const absl::StatusOr<std::string_view> piece = reader->Next();
+    ASSERT_EQ(piece.status(), absl::OkStatus());
+    read += *piece;
+  }
+  EXPECT_TRUE(read == rest);
 }
 
 // The key lost its rights for a moment.

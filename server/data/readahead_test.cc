@@ -27,12 +27,7 @@ constexpr uint64_t kPacket = 256 << 10, kMiB = 1 << 20;
 class ReadaheadTest : public testing::Test, public blocks::SeekingClient {
  protected:
   ReadaheadTest() {
-    writer_.config().namespaces = {{.name = FakeMasters::kNamespaceName,
-                                    .uri = "s3://bucket/dir",
-                                    .endpoint = service_.endpoint(),
-                                    .region = "us-east-1",
-                                    .access_key = FakeS3::credentials().access_key_id,
-                                    .access_secret = FakeS3::credentials().secret}};
+    writer_.UseBucket(service_.endpoint(), FakeS3::credentials());
     EXPECT_EQ(writer_.Serve(), absl::OkStatus());
     const ClientBlock block = writer_.NewBlock();
     EXPECT_EQ(WriteNew(writer_.data_port(), block, data_), absl::OkStatus());

@@ -57,6 +57,15 @@ TestServer::TestServer(const TestServer* peer)
 
 TestServer::~TestServer() { Stop(); }
 
+void TestServer::UseBucket(const std::string& endpoint, const s3::Credentials& credentials) {
+  config_.namespaces = {{.name = FakeMasters::kNamespaceName,
+                         .uri = "s3://bucket/dir",
+                         .endpoint = endpoint,
+                         .region = "us-east-1",
+                         .access_key = credentials.access_key_id,
+                         .access_secret = credentials.secret}};
+}
+
 // Does what main() does, with one loop for each server.
 void TestServer::Run(std::promise<absl::Status> started) {
   absl::StatusOr<std::unique_ptr<DataServer>> server = DataServer::Create(config_, loop_.get());

@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/ns/api/request.h"
+#include "core/s3/signature.h"
 #include "net/event_loop.h"
 #include "os/testing/temporary_directory.h"
 #include "server/data/config/config.h"
@@ -41,6 +42,8 @@ class TestServer {
 
   // For the next start.
   Config& config() { return config_; }
+  // Makes s3://bucket/dir at that service the block store of the next start.
+  void UseBucket(const std::string& endpoint, const s3::Credentials& credentials);
   FakeMasters& masters() { return cluster_->masters; }
   std::string staging_path() const { return root_.path() + "/staging"; }
   std::string store_path() const { return cluster_->root.path() + "/store"; }

@@ -38,32 +38,17 @@ std::string NameOf(const transfer::Block& block) {
   return Concat("block ", block.id, " with generation stamp ", block.generation_stamp);
 }
 
-class SeekingStream final : public blocks::SeekingClient {
- public:
-  explicit SeekingStream(Stream* stream) : stream_(stream) {}
-  // The connection may serve other reads.
-  ~SeekingStream() override {
-    if (limited_) stream_->LimitUnsent(0);
-  }
-  SeekingStream(const SeekingStream&) = delete;
-  SeekingStream& operator=(const SeekingStream&) = delete;
-
-  void LimitBuffering() override {
-    limited_ = true;
-    stream_->LimitUnsent(kSmallPacketBytes);
-  }
-  bool AwaitHangUp(Duration timeout) override { return stream_->AwaitHangUp(timeout); }
-
- private:
-  Stream* const stream_;
-  bool limited_ = false;
-};
-
 // Sends the packets of one read.
-class BlockSender {
+class BlockSender final : public blocks::SeekingClient {
  public:
   BlockSender(const SumFormat& format, uint64_t packet_bytes, BlockReader* reader, Stream* stream)
       : format_(format), packet_bytes_(packet_bytes), reader_(reader), stream_(stream) {}
+  // The connection may serve other reads.
+  ~BlockSender() override {
+    if (limited_) stream_->LimitUnsent(0);
+  }
+  BlockSender(const BlockSender&) = delete;
+  BlockSender& operator=(const BlockSender&) = delete;
 
   // Accepts the read, and sends the bytes [begin, end). Finish must follow if they are all.
   absl::Status Send(uint64_t begin, uint64_t end, Counters* counters) {
@@ -88,6 +73,24 @@ class BlockSender {
     header_.last = true;
     transfer::AppendPacketHeader(header_, &unsent_);
     return stream_->Send({unsent_});
+  }
+
+  void LimitBuffering() override {
+    limited_ = true;
+    stream_->LimitUnsent(kSmallPacketBytes);
+  }
+
+  // A client that has only shut down its sending side still reads. The next byte tells it from one
+  // that has closed, which resets the connection.
+  bool AwaitHangUp(Duration timeout) override {
+    if (!probed_) {
+      // Before the first packet, an error can still be answered.
+      if (!stream_->AwaitEndOfInput(timeout) || header_.sequence == 0) return false;
+      probed_ = true;
+      if (!stream_->Send({std::string_view(unsent_).substr(0, 1)}).ok()) return true;
+      unsent_.erase(0, 1);
+    }
+    return stream_->AwaitReset(timeout);
   }
 
  private:
@@ -139,6 +142,7 @@ class BlockSender {
   Stream* const stream_;
   transfer::PacketHeader header_;
   std::string unsent_, sums_;
+  bool limited_ = false, probed_ = false;
   os::UniqueFd file_;
   uint64_t object_bytes_ = 0;  // of the block in that file
   uint64_t file_end_ = 0;      // of those that the block still uses
@@ -217,7 +221,6 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
   ++services.counters->reads;
   const uint64_t length = request.length;
   uint64_t end = request.offset + length;
-  SeekingStream seeker(stream);
   absl::StatusOr<BlockReader> reader = OpenBlock(services, request.block, request.token, end);
   // A lost tail must not hide the bytes before it. The client gets those, and then an error.
   absl::Status whole = reader.status();
@@ -241,11 +244,13 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
   const SumFormat format =
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
-  if (length > 0) {
-    reader->Expect(begin, end,
-                   /*certain=*/end<reader->bytes(), request.offset> 0 ? &seeker : nullptr);
-  }
   BlockSender sender(format, packet_bytes, &*reader, stream);
+  if (length > 0) {
+    // A stream asks for the rest of the block, however little it will read.
+    const bool positioned = end < reader->bytes();
+    const bool has_sought = request.offset > 0;
+    reader->Expect(begin, end, /*certain=*/positioned, has_sought ? &sender : nullptr);
+  }
   JFS_RETURN_IF_ERROR(sender.Send(begin, end, services.counters));
   if (end < request.offset + length) return whole;
   JFS_RETURN_IF_ERROR(sender.Finish());

@@ -62,9 +62,11 @@ class Stream {
   // From now on, Send waits while more than `bytes` have not left the socket. 0: the default.
   void LimitUnsent(int bytes);
   // Returns whether the client closes its side, or the connection breaks, within `timeout`.
-  bool AwaitHangUp(Duration timeout) {
+  bool AwaitEndOfInput(Duration timeout) {
     return Await(POLLRDHUP, timeout, /*until_interrupt=*/false);
   }
+  // Returns whether the connection breaks within `timeout`.
+  bool AwaitReset(Duration timeout) { return Await(0, timeout, /*until_interrupt=*/false); }
 
   // From now on, all bytes pass through `sasl`, also those that are not consumed yet. With
   // null, nothing changes.
