@@ -354,12 +354,17 @@ size_t Deployment::CountErrors(std::string_view words) const {
 void Deployment::CheckCost(const Process& master) {
   // From docs/concepts/isolation.md.
   constexpr uint64_t kMostLookups = 2'100 + 30'000;
+  // Each byte is in memory several times, in the batch, the outbox and the store.
+  constexpr uint64_t kMostWrittenBytes = 4 << 20;
   const node::NodeStatus& status = master.status();
   const uint64_t before = std::exchange(commands_applied_[master.id()], status.commands_applied);
   const uint64_t commands = std::max(status.commands_applied, before + 1) - before;
-  const uint64_t lookups = master.state().store().TakeLookups();
+  const auto [lookups, bytes] = master.state().store().TakeCost();
   if (lookups > commands * kMostLookups)
     Violate("cost", Concat(master.name(), " looks up ", lookups, " rows for ", commands, " calls"));
+  // Loading a state is no call.
+  if (status.commands_applied > before && bytes > commands * kMostWrittenBytes)
+    Violate("cost", Concat(master.name(), " writes ", bytes, " bytes for ", commands, " calls"));
 }
 
 void Deployment::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {

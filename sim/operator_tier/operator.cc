@@ -53,7 +53,8 @@ constexpr struct {
                  {"metadata", &MakeMetadataActor},
                  {"imports", &MakeImportActor},
                  {"rogue writers", &MakeRogueWriterActor},
-                 {"volumes", &MakeVolumeActor}};
+                 {"volumes", &MakeVolumeActor},
+                 {"bulk", &MakeBulkActor}};
 
 struct Procedure {
   const char* name;

@@ -35,14 +35,14 @@ class RottenIterator : public kv::Iterator {
 }  // namespace
 
 absl::Status RewindStore::Get(std::string_view key, std::string* value, bool* found) const {
-  ++lookups_;
+  ++cost_.lookups;
   if (rotten_ == key) return Unreadable();
   return store_.Get(key, value, found);
 }
 
 std::unique_ptr<kv::Iterator> RewindStore::Scan(std::string_view lower,
                                                 std::string_view upper) const {
-  ++lookups_;
+  ++cost_.lookups;
   std::unique_ptr<kv::Iterator> rows = store_.Scan(lower, upper);
   const bool meets =
       rotten_.has_value() && *rotten_ >= lower && (upper.empty() || *rotten_ < upper);
@@ -55,6 +55,7 @@ absl::Status RewindStore::Write(const kv::WriteBatch& batch) {
   std::vector<RowBefore>& undo = undo_.emplace_back();
   undo.reserve(batch.changes().size());
   for (const kv::WriteBatch::Change& change : batch.changes()) {
+    cost_.written_bytes += change.key.size() + change.value.value_or("").size();
     undo.push_back({std::string(change.key), store_.Exchange(change)});
   }
   return absl::OkStatus();

@@ -31,8 +31,12 @@ class RewindStore : public kv::StateStore {
   std::unique_ptr<kv::Iterator> Scan(std::string_view lower, std::string_view upper) const override;
   absl::Status Write(const kv::WriteBatch& batch) override;
 
-  // Returns the number of calls of Get and Scan since the last call.
-  uint64_t TakeLookups() const { return std::exchange(lookups_, 0); }
+  struct Cost {
+    uint64_t lookups = 0;  // calls of Get and Scan
+    uint64_t written_bytes = 0;
+  };
+  // Returns the cost since the last call.
+  Cost TakeCost() const { return std::exchange(cost_, {}); }
 
   // Returns how many batches were ever written.
   uint64_t written() const { return flushed_ + undo_.size(); }
@@ -70,7 +74,7 @@ class RewindStore : public kv::StateStore {
   std::deque<std::vector<RowBefore>> undo_;  // one for each batch
   std::optional<std::string> rotten_;
   bool fails_write_ = false;
-  mutable uint64_t lookups_ = 0;
+  mutable Cost cost_;
 };
 
 }  // namespace jfs::sim

@@ -92,6 +92,8 @@ std::unique_ptr<Actor> MakeImportActor();
 std::unique_ptr<Actor> MakeRogueWriterActor();
 // Keeps files in the second namespace, if there is one. Their bytes must be in its own store.
 std::unique_ptr<Actor> MakeVolumeActor();
+// Multiplies long ACL names, and deletes large attributes, for the cost oracle of Deployment.
+std::unique_ptr<Actor> MakeBulkActor();
 
 }  // namespace jfs::sim
 
