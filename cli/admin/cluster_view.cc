@@ -160,7 +160,14 @@ std::string FormatMasterLine(const MasterLine& line, bool detail) {
 
 std::string ExplainMirror(const std::vector<MasterLine>& lines) {
   const MasterLine* const said_by = WhoLeads(lines);
-  if (said_by == nullptr) return "no leader answers, so the state of the mirror is unknown";
+  if (said_by == nullptr) {
+    // With the backend ots, that is why none of them leads.
+    for (const MasterLine& line : lines) {
+      if (const std::string* const problem = FieldOf(line, "mirror_problem"))
+        return Concat(line.address, " says: ", *problem);
+    }
+    return "no leader answers, so the state of the mirror is unknown";
+  }
   const std::string* const found = FieldOf(*said_by, kExplainField);
   if (found != nullptr) return *found;
   return IsServingLeader(*said_by)

@@ -67,6 +67,8 @@ TEST(ClusterView, TheLeaderExplainsTheMirror) {
             "this cluster has no mirror");
   EXPECT_EQ(ExplainMirror(ViewOf({kSilent})),
             "no leader answers, so the state of the mirror is unknown");
+  EXPECT_EQ(ExplainMirror(ViewOf({Answer(1, {{"LEARNER", {{"mirror_problem", "it is gone"}}}})})),
+            "m1:8103 says: it is gone");
 }
 
 TEST(ClusterView, TheStateOfARecoveryIsAlwaysShown) {

@@ -13,6 +13,8 @@ import re
 import shutil
 import time
 
+from harness import ROOT, run, spawn, wait_for
+
 
 def describe(cluster, back):
     """Returns the lines of a recursive listing, and a checksum of each file."""
@@ -62,4 +64,35 @@ def test_change_backend(check, option, work, cluster):
                    "\n".join(difflib.unified_diff(before, after)))
         (work / "listing").write_text("\n".join(after))
         check.succeeds(f"{new} accepts a new file", cluster.fs("-put", work / "listing", f"/data/from-{old}-to-{new}"))
+    cluster("stop")
+
+
+def test_rescue_after_tablestore_was_rolled_back(check, work, cluster):
+    """Follows 'Restore a backup or a disk'."""
+    instance, older = cluster.directory / "ots_mock", work / "older"
+    cluster.start("namespace.ots.seal-after-ms=3000", masters=1, data_servers=1, flags=["--backend=ots"], groups=None)
+    cluster("stop")
+    shutil.copytree(instance, older)
+    cluster("start")
+    cluster.fs("-mkdir", "/data").must()
+    cluster.fs("-put", __file__, "/data/later").must()
+    before = describe(cluster, work / "back")
+    cluster("stop")
+    shutil.rmtree(instance)
+    older.rename(instance)
+
+    def nameraft(*arguments):
+        return run(cluster.bin / "jindo", *arguments, env={"NAMERAFT_CONF": cluster.configurations("master-1")[0]})
+
+    with spawn(ROOT / "tools/cluster", "start", "--dir", cluster.directory):
+        wait_for("status to name the rollback", lambda: "If Tablestore was rolled back" in nameraft("status").text, 60)
+    cluster("stop")
+    shutil.rmtree(instance)
+    cluster("change", "namespace.backend.type=rocksdb", "namespace.backend.rocksdb.async.ots.enabled=true")
+    nameraft("recover", "--from", "disk").must()
+    cluster("start")
+    wait_for("the claim", lambda: nameraft("store", "claim", "--force").ok, 60)
+    change_to(cluster, "ots", {})
+    check.that("the files that Tablestore had lost are back", before == describe(cluster, work / "back"))
+    check.succeeds("the cluster accepts a new file", cluster.fs("-put", __file__, "/data/new"))
     cluster("stop")

@@ -143,7 +143,7 @@ absl::Status CheckUser(const Config& config) {
              ". Run this as the user that runs the master, and give the directory to that user"));
 }
 
-// With the log in Tablestore, no disk has anything that could be missing there.
+// With the log in Tablestore, a master would ignore the prepared disk.
 absl::Status CheckBackend(const Config& config) {
   if (config.joins) {
     return absl::FailedPreconditionError(
@@ -154,7 +154,7 @@ absl::Status CheckBackend(const Config& config) {
   return absl::FailedPreconditionError(
       "with namespace.backend.type=ots, a master loads the state from Tablestore. Just start it; "
       "its namespace.meta-dir may be empty. If Tablestore has lost the state, that would form an "
-      "empty cluster: see 'Restore a backup' in docs/operating/tablestore.md");
+      "empty cluster: see 'Restore a backup or a disk' in docs/operating/tablestore.md");
 }
 
 // Copies one file of the backup to the staged files. `copied` counts the bytes of all files.

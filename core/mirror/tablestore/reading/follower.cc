@@ -97,10 +97,13 @@ void Follower::Saw(const Fence& fence) {
                     : "a recovery from namespace.ots.instance has begun, and is not complete");
   }
   if (fence.last < done_.last || (fence.last == done_.last && fence.chain != done_.chain)) {
-    return Stop(Phase::kUnfit,
-                Concat("The journal of cluster ", fence.cluster,
-                       " is not that of this master's state, which goes to sequence ", done_.last,
-                       ". Check namespace.ots.instance, or empty namespace.meta-dir"));
+    return Stop(
+        Phase::kUnfit,
+        Concat("The journal of cluster ", fence.cluster, " ends at sequence ", fence.last,
+               ", and is not that of this master's state, which goes to sequence ", done_.last,
+               ". Check namespace.ots.instance. If Tablestore was rolled back, "
+               "only the masters' disks have the later changes: keep them, and see 'After "
+               "a rollback' in docs/operating/recover.md"));
   }
   if (fence_.has_value() && (fence_->copy != fence.copy || fence_->lineage != fence.lineage)) {
     return Stop(Phase::kTooOld, "the journal has begun anew");
