@@ -1,13 +1,17 @@
 #include "core/data_node/pipeline/readahead.h"
 
 #include <algorithm>
+#include <future>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "gtest/gtest.h"
 
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_reader.h"
+#include "core/data_node/store/trailer_cache.h"
 #include "server/data/testing/block_client.h"
 #include "server/data/testing/local_node.h"
 #include "server/data/testing/staged_writes.h"
@@ -66,6 +70,9 @@ class ReadaheadTest : public testing::Test, public blocks::SeekingClient {
     }
     return Cost{service_.Requests().size() - before.requests, service_.RangeBytes() - before.bytes};
   }
+  blocks::StoredObject Object() {
+    return BlockReader::OfStored(node_->context(), known_).value().parts().front().stored;
+  }
   void FlipBit(uint64_t offset) {
     std::string object = service_.Objects().at(path_);
     object[offset] ^= 1;
@@ -103,6 +110,31 @@ TEST_F(ReadaheadTest, FurtherRangesCostOneRequestEach) {
   for (uint64_t i = 1; i <= 2; ++i) ASSERT_TRUE(Read(i * kMiB, 4096, /*positioned=*/true).ok());
   for (uint64_t i = 3; i < 12; ++i)
     EXPECT_EQ(Read(i * kMiB, 4096, /*positioned=*/true).value().requests, 1u);
+}
+
+TEST_F(ReadaheadTest, RandomReadsOfTooManyObjectsDoNotKeepFetchingAllChecksums) {
+  blocks::TrailerCache cache(node_->context().env, 33 * kMiB);
+  blocks::StoredObject stored = Object();
+  stored.extent.end = 128 * kMiB;
+  std::set<std::shared_ptr<blocks::SharedSums>> fetched;
+  for (int read = 0; read < 2000; ++read) {
+    stored.block = read % 64;
+    fetched.insert(cache.Find(stored));
+  }
+  EXPECT_GT(fetched.size(), 30u);
+  EXPECT_LT(fetched.size(), 64u);
+}
+
+TEST_F(ReadaheadTest, NoReaderWaitsForTheChecksumsThatAnotherOneFetches) {
+  for (uint64_t i = 1; i <= 2; ++i) ASSERT_TRUE(Read(i * kMiB, 4096, /*positioned=*/true).ok());
+  const size_t before = service_.Requests().size();
+  service_.Inject(FakeS3::Fault::kSilence, "GET /bucket/dir", 2);
+  auto slow = std::async([this] { return Read(3 * kMiB, 4096, /*positioned=*/true).status(); });
+  while (service_.Requests().size() < before + 2) slow.wait_for(std::chrono::milliseconds(1));
+  const bool shared = node_->context().fetcher->trailers().Find(Object()) != nullptr;
+  const bool repeated = service_.Requests().size() > before + 2;
+  EXPECT_TRUE(!shared || repeated);
+  EXPECT_EQ(slow.get(), absl::OkStatus());
 }
 
 TEST_F(ReadaheadTest, ACorruptChecksumCostsOnlyItsChunkAndIsNotKept) {

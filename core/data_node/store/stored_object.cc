@@ -129,6 +129,11 @@ bool SharedSums::Covers(uint64_t begin, uint64_t end) const {
   return begin_ <= begin && end <= end_ && (!sums_.has_value() || sums_->ok());
 }
 
+bool SharedSums::IsInFlight() const {
+  const MonitorLock lock(*monitor_);
+  return requested_ && !sums_.has_value();
+}
+
 absl::Status SharedSums::Read(const StoredObject& stored, uint64_t begin, std::string* sums) {
   const bool whole = begin_ == 0 && end_ == stored.extent.bytes();
   {

@@ -55,6 +55,7 @@ class SharedSums {
 
   // Returns whether it has the checksums of this range, or may still get them.
   bool Covers(uint64_t begin, uint64_t end) const;
+  bool IsInFlight() const;
   // Fills all of *sums from the chunk at `begin` on. The first call asks the store.
   absl::Status Read(const StoredObject& stored, uint64_t begin, std::string* sums);
 

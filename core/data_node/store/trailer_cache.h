@@ -19,15 +19,18 @@ class TrailerCache {
   TrailerCache(Env* env, uint64_t limit) : env_(env), limit_(limit), monitor_(env->NewMonitor()) {}
 
   // Notes that a reader needs checksums of an object. Returns null the first few times, because a
-  // single read would pay for many that it does not need.
+  // single read would pay for many that it does not need, and for longer if the cache is full.
   std::shared_ptr<SharedSums> Find(const StoredObject& stored);
 
  private:
   struct Entry {
     CacheKey key;
+    Micros used{};
     uint32_t misses = 0;
     std::shared_ptr<SharedSums> sums = nullptr;
   };
+
+  uint64_t CountBytes() const;
 
   Env* const env_;
   const uint64_t limit_;
