@@ -143,6 +143,31 @@ TEST_F(BucketTest, AStreamThatShutsDownItsSendingSideAfterASeekGetsAllBytes) {
   EXPECT_TRUE(read == rest);
 }
 
+TEST_F(BucketTest, AReaderWithoutChecksumsGetsCorruptBytesButNotThoseOfAnotherObject) {
+  server_.config().cache_dirs.clear();
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  ClientBlock block = server_.NewBlock(), other = server_.NewBlock();
+  ASSERT_EQ(WriteNew(server_.data_port(), block, RandomBytes(1 << 20, 5)), absl::OkStatus());
+  ASSERT_EQ(WriteNew(server_.data_port(), other, RandomBytes(1 << 20, 6)), absl::OkStatus());
+  std::string object = Stored(&block);
+  const auto read_at = [&](uint64_t offset) {
+    transfer::ReadBlock request = ReadRequest(block, offset, 512);
+    request.send_checksums = false;
+    DataClient client(server_.data_port());
+    return ReadRange(request, &client);
+  };
+  // From then on, the server keeps the checksums, and does not read the footer again.
+  for (uint64_t i = 1; i <= 3; ++i) ASSERT_TRUE(read_at(i << 17).ok());
+
+  const std::string path =
+      "/bucket/dir/" + server_.ObjectName(block.id, block.object.volume, block.object.stamp);
+  object[4 << 17] ^= 1;
+  service_.Put(path, object);
+  EXPECT_TRUE(read_at(4 << 17).value_or("") == object.substr(4 << 17, 512));
+  service_.Put(path, Stored(&other));
+  EXPECT_FALSE(read_at(5 << 17).ok());
+}
+
 // The key lost its rights for a moment.
 TEST_F(BucketTest, ARefusedUpload) {
   ClientBlock block = server_.NewBlock();

@@ -369,6 +369,10 @@ absl::Status BlockReader::Scan(uint64_t begin, uint64_t end, Visitor visit) {
 absl::Status BlockReader::Recheck() {
   if (replica_.has_value()) return absl::OkStatus();
   rechecked_ = true;
+  return CheckObjects();
+}
+
+absl::Status BlockReader::CheckObjects() {
   return Follow([&]() -> absl::Status {
     for (const Part& part : parts_) {
       visited_ = part.start();

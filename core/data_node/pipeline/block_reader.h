@@ -88,8 +88,10 @@ class BlockReader {
   absl::Status Scan(uint64_t begin, uint64_t end, Visitor visit);
   // Reads only the checksums of the first `bytes` bytes. REQUIRES: bytes <= bytes().
   absl::Status ReadSums(uint64_t bytes, std::string* sums);
-  // Checks size and footer of the objects in the store. Later reads bypass the cache, so they show
-  // the present state of the store, which fsck relies on.
+  // Checks size and footer of the objects in the store.
+  absl::Status CheckObjects();
+  // Does so for a stored block. Later reads bypass the cache, so they show the present state of the
+  // store, which fsck relies on.
   absl::Status Recheck();
   // Brings the bytes [begin, end) of a stored block into the cache, or evicts the block. They do
   // nothing if the store is not cached. FailedPrecondition if the storage policy forbids it.

@@ -105,14 +105,22 @@ class BlockSender final : public blocks::SeekingClient {
       return stream_->SendFile({unsent_, sums_}, file_.get(), header_.offset, header_.data_bytes);
     }
     BlockReader::Piece piece;
-    if (const absl::Status read = reader_->Read(header_.offset, end, &piece); !read.ok()) {
+    if (const absl::Status read = ReadPiece(end, &piece); !read.ok()) {
       return header_.sequence == 0 ? Refuse(read, stream_) : read;
     }
-    // Java clients report wrong checksums to the masters. Others do not, so this makes a suspect.
-    // Only an object can be one.
-    if (!reader_->parts().empty()) (void)reader_->Verify(header_.offset, piece);
     if (format_.type == SumType::kNone) piece.sums = {};
     return stream_->Send({unsent_, piece.sums, piece.data});
+  }
+
+  absl::Status ReadPiece(uint64_t end, BlockReader::Piece* piece) {
+    JFS_RETURN_IF_ERROR(reader_->Read(header_.offset, end, piece));
+    // Java clients report wrong checksums to the masters. Others do not, so this makes a suspect.
+    // Only an object can be one.
+    if (reader_->parts().empty() || reader_->Verify(header_.offset, *piece).ok())
+      return absl::OkStatus();
+    // As in HDFS, a client that does not verify gets corrupt bytes. But with cached checksums,
+    // those of another object in this one's place look the same.
+    return format_.type == SumType::kNone ? reader_->CheckObjects() : absl::OkStatus();
   }
 
   // The first extent can be sent from a directory without a copy. If anything is wrong, the reader
