@@ -87,11 +87,12 @@ void BlockStore::Delete(DecisionKey who, std::vector<std::string> names, Done do
       std::move(done));
 }
 
-const std::string* BlockStore::FindObject(const blocks::ObjectId& id) const {
+const std::pair<const std::string, std::string>* BlockStore::FindObject(
+    const blocks::ObjectId& id) const {
   const std::string any_volume = blocks::ObjectName(std::string(16, '\0'), id);
   const std::string suffix = any_volume.substr(any_volume.find('/'));
-  for (const auto& [name, bytes] : objects_) {
-    if (name.ends_with(suffix)) return &bytes;
+  for (const auto& object : objects_) {
+    if (object.first.ends_with(suffix)) return &object;
   }
   return nullptr;
 }

@@ -87,8 +87,8 @@ class BlockStore {
   void Unplant(const std::string& name) { objects_.erase(name); }
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
-  // Returns an object of any volume, or null.
-  const std::string* FindObject(const blocks::ObjectId& id) const;
+  // Returns the name and the bytes of an object of any volume, or null.
+  const std::pair<const std::string, std::string>* FindObject(const blocks::ObjectId& id) const;
   uint64_t writes() const { return writes_; }  // of objects, so far
   bool WasDeleted(const std::string& name) const { return deleted_.contains(name); }
   // `watcher` gets the bytes of each object right after its deletion.

@@ -93,12 +93,12 @@ void ContentOracle::End(ns::BlockId block, const ns::Object& object, bool forced
   Epoch& epoch = epochs_.at(block).back();
   if (!object.exists() && epoch.ended.has_value()) return;
   if (object.exists()) {
-    const std::string* const stored = store_->FindObject({block, object.stamp});
+    const auto* const stored = store_->FindObject({block, object.stamp});
     if (stored == nullptr)
       Violate("blocks", Concat("block ", block, " is stored without an object"));
     // CheckObjects verifies that the earlier extents have the bytes before this one.
-    const std::string content =
-        epoch.content.substr(0, object.start) + stored->substr(0, object.bytes - object.start);
+    const std::string content = epoch.content.substr(0, object.start) +
+                                stored->second.substr(0, object.bytes - object.start);
     const bool whole_known = epoch.unknown == 0;
     if (object.bytes < std::max(epoch.base, epoch.resumed_at) || !Matches(epoch, content) ||
         (whole_known && Crc32c(content) != object.crc32c)) {

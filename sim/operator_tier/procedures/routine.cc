@@ -218,9 +218,10 @@ void ReleaseHolds(Installation* in) {
   // A crash can leave an orphan with the same bytes.
   const ns::Block block =
       std::get<ns::BlockLocations>(cluster.Require(ns::GetBlockLocations{path})).blocks.at(0);
-  const auto is_stored = [&] {
-    return in->book.store().FindObject({block.id, block.object.stamp}) != nullptr;
-  };
+  const auto* const object = in->book.store().FindObject({block.id, block.object.stamp});
+  if (object == nullptr) Violate("files", "a closed file has no object");
+  // A late PUT can bring a deleted object back, as an orphan.
+  const auto is_stored = [in, name = object->first] { return !in->book.store().WasDeleted(name); };
 
   const bool inherited = in->dice.Percent(40);
   const uint64_t id = inherited ? ns::kInheritedHold : 7;
