@@ -464,8 +464,9 @@ Config JournalNode::MakeLeaderConfig(const mirror::LeaseBid& bid) const {
   config.mirror.recovery = recovers_;
   // Several heartbeats may be lost before the lease is.
   config.mirror.upload_limits.touch_interval = limits_.lease / 4;
-  // As long as calls are remembered, and a tenth more.
-  config.mirror.upload_limits.keep_runs = config.limits.retry_cache_millis * kMillisecond * 11 / 10;
+  // As long as calls are remembered, and a tenth more. An idle cluster forgets them late.
+  config.mirror.upload_limits.keep_runs =
+      config.limits.retry_cache_millis * kMillisecond * 11 / 10 + config.advance_interval;
   return config;
 }
 
