@@ -66,7 +66,9 @@ ns::BlockLocations LocationsOf(const Walk& walk, Node file, uint64_t offset, uin
   locations.file_length = file.Length();
   if (!file.blocks.empty()) {
     locations.last_block = file.blocks.back();
-    if (!file.server.empty() && file.truncate_last_to.has_value()) {
+    // Bytes that a truncation has removed from an object never come back.
+    if ((!file.server.empty() || (file.open && file.blocks.back().object.exists())) &&
+        file.truncate_last_to.has_value()) {
       locations.last_block->bytes = std::min(locations.last_block->bytes, *file.truncate_last_to);
     }
     locations.last_block_complete = !file.last_block_open;

@@ -209,6 +209,15 @@ TEST_F(ContentsTest, BytesBehindACutAreNotStored) {
   EXPECT_EQ(BlocksOf("/f")[0].bytes, 30u);
 }
 
+TEST_F(ContentsTest, AWriterWithoutADataServerCannotBringCutBytesBack) {
+  const InodeId file = Write("/f", {100});
+  world_.Run(Truncate{"/f", 30, "w"});
+  ASSERT_EQ(world_.Run(Append{"/f", "w"}).code, Code::kOk);
+  ASSERT_EQ(world_.Run(Fsync{"/f", "w", file, 70}).code, Code::kOk);
+  const Reply located = world_.Ask(GetBlockLocations{"/f"});
+  EXPECT_EQ(std::get<BlockLocations>(located.value).last_block->bytes, 30u);
+}
+
 TEST_F(ContentsTest, TheWriterOfAStoredBlockCanAskForIt) {
   const InodeId file = Open("/f");
   Block block = Store(file, std::get<Block>(AddBlockAfter(file, std::nullopt).value), 100);

@@ -136,7 +136,8 @@ uint64_t StoredBytes(const FileRecord& file, const Block& last) {
 }
 
 uint64_t KnownBytes(const FileRecord& file, const Block& last) {
-  const bool appended = !file.writer.empty();
+  // Otherwise the cut is that of a truncation which is under way, in a cluster without a store.
+  const bool appended = !file.writer.empty() || last.object.exists();
   return appended ? std::min(last.bytes, file.truncated_block_bytes.value_or(last.bytes))
                   : last.bytes;
 }
