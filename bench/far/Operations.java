@@ -2,10 +2,16 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -17,7 +23,7 @@ import org.apache.hadoop.fs.Path;
  * <p>The files of a directory are called 0, 1 and so on. Each holds repetitions of {@code Loads.data}, so every read is verified.
  */
 public class Operations {
-  static final int MIB = Loads.MIB, PREAD_BYTES = 4096;
+  static final int MIB = Loads.MIB, PREAD_BYTES = 4096, FOOTER_BYTES = 60_000;
   static final Map<String, FileSystem> clients = new HashMap<>();
 
   /** The way to combine checksums is a setting of the client, so each way needs its own. */
@@ -50,6 +56,31 @@ public class Operations {
     }
   }
 
+  static void readRange(FSDataInputStream in, long offset, int bytes, boolean positioned) throws IOException {
+    byte[] range = new byte[bytes];
+    if (positioned) {
+      in.readFully(offset, range);
+    } else {
+      in.seek(offset);
+      in.readFully(range);
+    }
+    for (int done = 0, length; done < bytes; done += length) {
+      int from = (int) ((offset + done) % MIB);
+      length = Math.min(bytes - done, MIB - from);
+      Loads.expect(Arrays.copyOfRange(range, done, done + length), from);
+    }
+  }
+
+  /** Reads as Parquet does: the footer's length, the footer, and then three of twenty columns in each row group. */
+  static void readColumns(FileSystem fs, Path file, int chunks, int chunkBytes, boolean positioned) throws IOException {
+    long length = fs.getFileStatus(file).getLen(), groupBytes = length / (chunks / 3);
+    try (var in = fs.open(file)) {
+      readRange(in, length - 8, 8, positioned);
+      readRange(in, length - 8 - FOOTER_BYTES, FOOTER_BYTES, positioned);
+      for (int i = 0; i < chunks; i++) readRange(in, i / 3 * groupBytes + (1 + i % 3 * 6) * groupBytes / 20, chunkBytes, positioned);
+    }
+  }
+
   /** Returns what each operation found out, if that must be the same on all file systems. */
   static String[] run(FileSystem fs, String operation, Path directory, int count, int threads, long bytes) throws Exception {
     Path first = new Path(directory, "0");
@@ -69,6 +100,13 @@ public class Operations {
             Loads.expect(buffer, from);
           });
         }
+      }
+      case "columns", "columns-pread" -> readColumns(fs, first, count, (int) bytes, operation.endsWith("pread"));
+      case "scan", "shuffle" -> {
+        List<Path> files = new ArrayList<>();
+        for (var listing = fs.listLocatedStatus(directory); listing.hasNext(); ) files.add(listing.next().getPath());
+        if (operation.equals("shuffle")) Collections.shuffle(files, new Random(1));
+        Loads.each(count, threads, i -> read(fs, files.get(i), bytes));
       }
       case "list" -> Loads.each(count, threads, i -> {
         int entries = 0;
