@@ -517,8 +517,8 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
   std::visit(
       [&](const auto& call) {
         if constexpr (requires { blocks::ObjectId{call.block, call.object.stamp}; }) {
-          // A drill ignores the objects of production.
-          if (blocks::LineageOf(call.object.stamp) != response.position.lineage()) return;
+          // A drill ignores the objects of production, whose lineage it may have.
+          if (response.cluster_mode.last_stamp - call.object.stamp >= UINT32_MAX) return;
           // What a copy of the masters has got is an orphan for their original.
           if (client_ != nullptr && !site_->network->IsOwn(client_->last_leader()->address)) return;
           site_->handed_over.push_back({call.block, call.object.stamp});
