@@ -35,7 +35,7 @@ bool MasterState::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const 
          (replica_stamp > block_stamp && Owns(replica_stamp));
 }
 
-bool MasterState::HasCapture(const OpenBlock& replica, const ns::Capture& capture) const {
+bool MasterState::MayHaveCapture(const OpenBlock& replica, const ns::Capture& capture) const {
   const uint64_t stamp = replica.generation_stamp, first = capture.block.generation_stamp;
   // A later stamp of an earlier cluster may follow a truncation.
   const bool same_writer =
@@ -53,6 +53,12 @@ bool DescendsFrom(const ObservedPosition& seen, const ObservedPosition& now,
          std::ranges::all_of(gaps, [&](const ns::StampGap& gap) {
            return (seen.position <= gap.at && seen.last_stamp <= gap.before) ||
                   (seen.position >= gap.at && seen.last_stamp >= gap.after);
+         });
+}
+
+bool WasHandedOut(uint64_t stamp, const ns::VolumeList& list) {
+  return stamp <= list.last_stamp && std::ranges::none_of(list.gaps, [&](const ns::StampGap& gap) {
+           return gap.before < stamp && stamp <= gap.after;
          });
 }
 

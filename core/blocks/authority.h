@@ -63,9 +63,8 @@ struct MasterState {
   // Returns whether a replica is not stale: it was written under `block_stamp`, or under a later
   // stamp of the same or of this cluster. A higher stamp of an unrelated cluster does not count.
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
-  // Returns whether a replica has the bytes that a snapshot captured of an open file. REQUIRES:
-  // `capture` is from this response, which was requested after `replica` was read.
-  bool HasCapture(const OpenBlock& replica, const ns::Capture& capture) const;
+  // For MasterLink::HasCapture, which also excludes a rollback.
+  bool MayHaveCapture(const OpenBlock& replica, const ns::Capture& capture) const;
 };
 
 // Returns whether `now` can be `seen` or a later state of the same history. `gaps` are the stamps
@@ -73,6 +72,10 @@ struct MasterState {
 // masters' disks were rolled back.
 bool DescendsFrom(const ObservedPosition& seen, const ObservedPosition& now,
                   std::span<const ns::StampGap> gaps);
+
+// Returns whether the history of `list` has handed out a stamp of its cluster. Masters that were
+// rolled back skip most stamps of the history that they have lost, long before anybody notices.
+bool WasHandedOut(uint64_t stamp, const ns::VolumeList& list);
 
 // What to do with a replica that has no writer.
 struct Disposal {

@@ -51,10 +51,18 @@ TEST_F(AuthorityTest, APastStateTakesNoLaterReplicaForACapture) {
   capture.block.generation_stamp = kOwn;
   for (const auto kind : {kLive, kSafeMode, kSuperseded, kPast}) {
     master_state_.cluster_mode.kind = kind;
-    EXPECT_TRUE(master_state_.HasCapture({.generation_stamp = kOwn}, capture));
-    EXPECT_EQ(master_state_.HasCapture({.generation_stamp = kOwn + 1}, capture),
+    EXPECT_TRUE(master_state_.MayHaveCapture({.generation_stamp = kOwn}, capture));
+    EXPECT_EQ(master_state_.MayHaveCapture({.generation_stamp = kOwn + 1}, capture),
               kind == kLive || kind == kSafeMode);
   }
+}
+
+TEST_F(AuthorityTest, SkippedStampsWereNotHandedOut) {
+  ns::VolumeList list;
+  list.gaps = {{.at = {}, .before = 10, .after = 20}};
+  list.last_stamp = 30;
+  for (const uint64_t stamp : {10, 21, 30}) EXPECT_TRUE(WasHandedOut(stamp, list)) << stamp;
+  for (const uint64_t stamp : {11, 20, 31}) EXPECT_FALSE(WasHandedOut(stamp, list)) << stamp;
 }
 
 TEST_F(AuthorityTest, AGuestDeletesOnlyItsOwnObjects) {

@@ -41,7 +41,14 @@ absl::StatusOr<std::optional<ns::Object>> StoreFromObjects(const Context& contex
   // An earlier cluster may have lost these bytes, and appended others under a later stamp.
   if (!master_state.Owns(capture.block.generation_stamp))
     last_stamp = capture.block.generation_stamp;
-  return SalvageBlock(context, state, std::nullopt, {.last_stamp = last_stamp});
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list, context.masters->AskOf<ns::VolumeList>(
+                                                      master_state.cluster(), ns::ListVolumes{}));
+  // So may a history that the masters have lost in a rollback.
+  const auto is_same_writer = [&](uint64_t stamp) {
+    return stamp == capture.block.generation_stamp ||
+           (stamp <= last_stamp && WasHandedOut(stamp, list));
+  };
+  return SalvageBlock(context, state, std::nullopt, {.admits = is_same_writer});
 }
 
 }  // namespace
@@ -76,7 +83,11 @@ absl::Status CaptureUploader::Store(const Job& job) const {
   if (!capture.ok() || capture->stored() || !master_state.acts()) return capture.status();
 
   std::optional<ns::Object> object;
-  if (replica.has_value() && master_state.HasCapture(replica->block, *capture)) {
+  JFS_ASSIGN_OR_RETURN(const bool in_replica,
+                       replica.has_value()
+                           ? context_.masters->HasCapture(master_state, replica->block, *capture)
+                           : false);
+  if (replica.has_value() && in_replica) {
     JFS_ASSIGN_OR_RETURN(object, StoreFromReplica(context_, *capture, *replica));
   } else if (job.searches) {
     JFS_ASSIGN_OR_RETURN(object, StoreFromObjects(context_, master_state, *capture));

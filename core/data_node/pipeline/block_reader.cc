@@ -49,8 +49,12 @@ absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken
       capture.stored() || capture.stored_bytes >= std::max<uint64_t>(wanted_bytes, 1);
   // A corrupt replica must not hide what the store has.
   const bool needs_replica = !capture.stored() && (wanted_bytes == 0 || !enough_stored);
-  if (replica && !(needs_replica && master_state.HasCapture(replica->block, capture)))
-    replica.reset();
+  if (!needs_replica) replica.reset();
+  if (replica) {
+    JFS_ASSIGN_OR_RETURN(const bool has_capture,
+                         context.masters->HasCapture(master_state, replica->block, capture));
+    if (!has_capture) replica.reset();
+  }
   if (!FollowsInSameCluster(capture.block.generation_stamp, generation_stamp) ||
       !(enough_stored || replica)) {
     return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,

@@ -2,6 +2,7 @@
 #define CORE_DATA_NODE_PIPELINE_BLOCK_SALVAGE_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "absl/status/status.h"
@@ -16,7 +17,8 @@
 namespace jfs::blocks {
 
 struct SalvageOptions {
-  uint64_t last_stamp = UINT64_MAX;  // objects with a higher generation stamp are ignored
+  // If set, objects are ignored from the first generation stamp on that it refuses.
+  std::function<bool(uint64_t)> admits = nullptr;
   // The block is closed although synced bytes may be missing, and a later append can put others in
   // their place. No object would show that, so the store gets a cut marker.
   bool forced = false;
