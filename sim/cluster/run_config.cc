@@ -183,10 +183,14 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   config.think_high = swarm.OneOf(305, {200, 1000, 2000, 3000}) * kMillisecond;
   config.operations = 100;
   // Each answer waits for requests to Tablestore. If those are slow, they must carry many rows.
+  mirror::UploadLimits& upload = config.node.mirror.upload_limits;
   if (config.tablestore.latency_high >= 100 * kMillisecond) {
-    mirror::UploadLimits& upload = config.node.mirror.upload_limits;
     upload.run_bytes = std::max<uint64_t>(upload.run_bytes, 100'000);
     upload.part_bytes = std::max<uint64_t>(upload.part_bytes, 10'000);
+  } else if (config.tablestore.latency_high >= 20 * kMillisecond && config.data_servers > 0) {
+    // Otherwise the clients, which retry twice a second, can ask for more than the journal takes.
+    upload.part_bytes = std::max<uint64_t>(upload.part_bytes, 2'000);
+    upload.run_bytes = std::max<uint64_t>(upload.run_bytes, 10'000);
   }
 }
 
