@@ -9,11 +9,13 @@ namespace jfs::node {
 void MirrorWait::EndStep(Micros now, const Progress& progress, Output* out) {
   const uint64_t mirrored = progress.mirrored;
   if (!behind_ || mirrored >= mark_) {
+    // New calls behind the backlog that has made it late would all be late again.
+    draining_ = late_ && !draining_;
     behind_ = progress.last > mirrored;
     mark_ = progress.last;
     marked_at_ = now;
   }
-  late_ = behind_ && now >= marked_at_ + kTimeout;
+  late_ = behind_ && (draining_ || now >= marked_at_ + kTimeout);
   problem_ = progress.problem;
 
   std::vector<ClientReply> replies = std::exchange(out->replies, {});
@@ -38,7 +40,7 @@ void MirrorWait::EndStep(Micros now, const Progress& progress, Output* out) {
   held_.clear();
   if (progress.leads) return;
   exempt_.clear();
-  behind_ = late_ = false;
+  behind_ = late_ = draining_ = false;
 }
 
 ClientReply MirrorWait::Refusal(CallHandle call) const {

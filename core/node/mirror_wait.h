@@ -22,7 +22,8 @@ class MirrorWait {
  public:
   explicit MirrorWait(PlantedBugs bugs) : bugs_(bugs) {}
 
-  // The mirror is late if it has not reached the state of so long ago.
+  // The mirror is late if it has not reached the state of so long ago, and then until it has all
+  // calls that were admitted.
   static constexpr Duration kTimeout = 5 * kSecond;
 
   // The answer to this call does not wait: it is about the mirror itself.
@@ -57,6 +58,7 @@ class MirrorWait {
   Micros marked_at_;
   bool behind_ = false;
   bool late_ = false;
+  bool draining_ = false;  // it stays late until it has reached `mark_`
   std::string problem_;
 };
 

@@ -1,5 +1,6 @@
 #include "core/node/mirror_wait.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,20 @@ TEST_F(MirrorWaitTest, ALateMirrorRefusesUntilItHasCaughtUp) {
   EXPECT_EQ(wait_.Refusal(CallHandle(4)).reply.arguments, std::vector<std::string>{"no answer"});
   EXPECT_EQ(Step(late + 1, {.leads = true, .last = 13, .mirrored = 13}), Left{});
   EXPECT_FALSE(wait_.late());
+}
+
+// Three calls arrive for each one that the mirror takes.
+TEST_F(MirrorWaitTest, AnOverloadedMirrorKeepsAnswering) {
+  uint64_t last = 0, mirrored = 0, answered = 0;
+  for (uint64_t tick = 0; tick < 3000; ++tick) {
+    std::vector<ClientReply> replies;
+    for (int i = 0; i < 3 && !wait_.late(); ++i, ++last) replies.push_back(At(last + 1, last + 1));
+    mirrored = std::min(mirrored + 1, last);
+    const MirrorWait::Progress progress{.leads = true, .last = last, .mirrored = mirrored};
+    for (const std::string& left : Step(tick * kSecond / 10, progress, std::move(replies)))
+      answered += tick >= 1000 && !left.ends_with("refused") ? 1 : 0;
+  }
+  EXPECT_GT(answered, 2000u / 4);
 }
 
 // A mirror that always follows is never late, although it is always behind.
