@@ -41,7 +41,8 @@ void LoseDataServers(Installation* in) {
   in->book.AwaitSynced(in->cluster);
   if (!in->ListWaysBack(/*backups=*/false).empty() && in->Slips(" and go back")) {
     GoBack(in);
-  } else {
+  } else if (in->IsFinalized()) {
+    // By the rules of 0.4.0, this erases the record of a forced recovery.
     StepClock(in);
   }
   in->faults.SleepUndisturbed(kCleanupTime);
