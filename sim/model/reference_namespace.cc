@@ -56,7 +56,9 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
       if (first.operation == command.operation.index() && first.user == command.caller.user) {
         outcomes.push_back(first.outcome);
         // Long texts in it may be cut.
-        if (auto& again = outcomes.back().refusal; again && again->message.size() > 1024)
+        const auto is_long = [](const std::string& text) { return text.size() > 1024; };
+        if (auto& again = outcomes.back().refusal;
+            again && (is_long(again->message) || std::ranges::any_of(again->also, is_long)))
           again->any_message = true;
       } else {
         outcomes.emplace_back();
