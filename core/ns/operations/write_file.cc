@@ -56,8 +56,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ad
 
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
   // If the last block is complete and full, the client need not name it.
-  const bool full =
-      last && !file.open_block_bytes && last->block.bytes == file.block_size && !op.previous;
+  const bool full = last && !file.open_block_bytes && !op.previous &&
+                    (last->block.bytes == file.block_size ||
+                     (last->block.bytes > file.block_size && tx->state().HasVersion(kVersion050)));
   if (!full && !SameBlock(op.previous, last)) {
     JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> before, BlockFromEnd(tx, file, 2));
     // A block that was completed while empty is not one that an earlier attempt has added.
