@@ -1,6 +1,7 @@
 #include "core/block_manager/block_manager.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -490,8 +491,10 @@ absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {
         "A clone, or a cluster in recovery mode, cannot own the block store.");
   }
   std::map<uint32_t, VolumeStatus> newest;
+  std::set<uint32_t> used;
   for (const DataServerInfo& server : servers_.live()) {
     for (const VolumeStatus& volume : server.volumes) {
+      used.insert(volume.number);
       if (!server.ready || server.seen.branch != cluster_mode_.branch ||
           volume.role == StoreRole::kUnknown)
         continue;
@@ -508,7 +511,8 @@ absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {
     if (volume.role != StoreRole::kOwner) claims_.push_back({number, volume.claims});
   }
   claims_until_ = now + kClaimLifetime;
-  return claims_.empty();
+  // The owner of a store that is away is unknown.
+  return claims_.empty() && newest.size() == used.size();
 }
 
 absl::StatusOr<const DataServerInfo*> BlockManager::Drain(std::string_view name, bool drains,
