@@ -46,7 +46,9 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   if (authority.MayRemoveReplica(block->generation_stamp))
     JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
   // Preserving cuts a corrupt replica, all of which an operator may need.
-  const bool quarantines = disposal.action == Action::kQuarantine;
+  // One that cannot be read now cannot be preserved, but the error may pass.
+  const bool unread = !replica.ok() && !absl::IsDataLoss(replica.status());
+  const bool quarantines = disposal.action == Action::kQuarantine || (disposal.preserve && unread);
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
     const absl::Status preserved = PreserveReplica(context, master_state, claim);
     const bool corrupt = absl::IsDataLoss(preserved) && claim->header()->bytes < block->bytes;
