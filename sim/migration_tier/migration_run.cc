@@ -41,6 +41,8 @@ class MigrationRun {
       if (left == 0) Violate("migration", "it does not end: " + last_refusal_);
       TakeOrderlyTurn();
     }
+    // An empty cluster can begin a new migration, as if the operator had asked for one.
+    if (source_.tree().size() == 1) DropInFlight(ns::Migrate::Step::kBegin);
     while (!in_flight_.empty()) Deliver();
     EndDelayedThaw();
     CheckResult();
@@ -133,6 +135,10 @@ class MigrationRun {
 
   void Send(const ns::MigrationStep& step) {
     in_flight_.push_back(ns::EncodeStep(migration().id, step));
+  }
+
+  void DropInFlight(ns::Migrate::Step step) {
+    std::erase_if(in_flight_, [step](const ns::Migrate& op) { return op.step == step; });
   }
 
   void Deliver() {
@@ -292,8 +298,7 @@ class MigrationRun {
     for (const ns::CommandBatch& batch : history_) masters_->Apply(batch);
     Apply(ns::BeginLineage{dice_.Between(1, ns::kMostSkipped)});
     founded_ = history_.size();
-    std::erase_if(in_flight_,
-                  [](const ns::Migrate& op) { return op.step == ns::Migrate::Step::kFinish; });
+    DropInFlight(ns::Migrate::Step::kFinish);
   }
 
   void CheckRows() const {
