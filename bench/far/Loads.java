@@ -21,8 +21,13 @@ public class Loads {
     try { for (Future<?> f : all) f.get(); } finally { pool.shutdownNow(); }
   }
 
-  static void expect(byte[] got, int from) {
-    if (!Arrays.equals(got, 0, got.length, data, from, from + got.length)) throw new AssertionError("wrong bytes");
+  /** Checks bytes that were read at `offset` of a file that repeats `data`. */
+  static void expect(byte[] got, long offset) {
+    for (int done = 0, length; done < got.length; done += length) {
+      int from = (int) ((offset + done) % MIB);
+      length = Math.min(got.length - done, MIB - from);
+      if (!Arrays.equals(got, done, done + length, data, from, from + length)) throw new AssertionError("wrong bytes");
+    }
   }
 
   static void run(String load) throws Exception {

@@ -3,7 +3,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -64,11 +63,7 @@ public class Operations {
       in.seek(offset);
       in.readFully(range);
     }
-    for (int done = 0, length; done < bytes; done += length) {
-      int from = (int) ((offset + done) % MIB);
-      length = Math.min(bytes - done, MIB - from);
-      Loads.expect(Arrays.copyOfRange(range, done, done + length), from);
-    }
+    Loads.expect(range, offset);
   }
 
   /** Reads as Parquet does: the footer's length, the footer, and then three of twenty columns in each row group. */
@@ -94,10 +89,8 @@ public class Operations {
         try (var in = fs.open(first)) {
           Loads.each(count, threads, i -> {
             var random = new SplittableRandom(i);
-            byte[] buffer = new byte[PREAD_BYTES];
             int from = random.nextInt(MIB - PREAD_BYTES);
-            in.readFully((long) random.nextInt((int) (bytes / MIB)) * MIB + from, buffer);
-            Loads.expect(buffer, from);
+            readRange(in, (long) random.nextInt((int) (bytes / MIB)) * MIB + from, PREAD_BYTES, true);
           });
         }
       }
