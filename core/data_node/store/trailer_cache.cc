@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "core/base/knobs.h"
 #include "core/blocks/object_format.h"
 
 namespace jfs::blocks {
 namespace {
 
 constexpr uint32_t kMissesWithoutTrailer = 2;
-// Reading so much in vain is cheaper than the requests of a miss.
-constexpr uint64_t kBytesPerMiss = 16 << 10;
 constexpr Duration kIdleLifetime = 60 * kSecond;
 constexpr size_t kMostEntries = 256;
 
@@ -38,7 +37,8 @@ std::shared_ptr<SharedSums> TrailerCache::Find(const StoredObject& stored) {
   entry.sums = nullptr;
   if (++entry.misses <= kMissesWithoutTrailer) return nullptr;
   // If more objects are being read than fit, they would displace each other all the time.
-  if (CountBytes() + TrailerBytes(key) > limit_ && entry.misses * kBytesPerMiss < TrailerBytes(key))
+  const uint64_t cost_of_misses = uint64_t{entry.misses} * LimitOf(Knob::kSkippedSumBytes);
+  if (CountBytes() + TrailerBytes(key) > limit_ && cost_of_misses < TrailerBytes(key))
     return nullptr;
   entry.misses = 0;
   entry.sums = std::make_shared<SharedSums>(env_, 0, key.bytes);
