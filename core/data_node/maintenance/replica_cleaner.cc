@@ -45,10 +45,11 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   if (disposal.action == Action::kKeep) return absl::OkStatus();
   if (authority.MayRemoveReplica(block->generation_stamp))
     JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
-  // Preserving cuts a corrupt replica, all of which an operator may need.
-  // One that cannot be read now cannot be preserved, but the error may pass.
+  // A replica that cannot be read cannot be preserved. Unlike a capture, which another server can
+  // complete, nothing would end the wait for a bad sector, and a drain would wait too.
   const bool unread = !replica.ok() && !absl::IsDataLoss(replica.status());
   const bool quarantines = disposal.action == Action::kQuarantine || (disposal.preserve && unread);
+  // Preserving cuts a corrupt replica, all of which an operator may need.
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
     const absl::Status preserved = PreserveReplica(context, master_state, claim);
     const bool corrupt = absl::IsDataLoss(preserved) && claim->header()->bytes < block->bytes;
