@@ -35,14 +35,11 @@ bool MasterState::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const 
          (replica_stamp > block_stamp && Owns(replica_stamp));
 }
 
-bool MasterState::MayHaveCapture(const OpenBlock& replica, const ns::Capture& capture) const {
-  const uint64_t stamp = replica.generation_stamp, first = capture.block.generation_stamp;
+bool MasterState::MayBeWriterOf(const ns::Capture& capture, uint64_t stamp) const {
+  const uint64_t first = capture.block.generation_stamp;
   // A later stamp of an earlier cluster may follow a truncation.
-  const bool same_writer =
-      stamp == first ||
-      (stamp > first && Knows(stamp) && (capture.last_stamp == 0 || stamp <= capture.last_stamp));
-  return same_writer && replica.bytes >= capture.block.bytes &&
-         replica.prefix.bytes <= capture.stored_bytes;
+  return stamp == first || (stamp > first && Knows(stamp) &&
+                            (capture.last_stamp == 0 || stamp <= capture.last_stamp));
 }
 
 bool DescendsFrom(const ObservedPosition& seen, const ObservedPosition& now,

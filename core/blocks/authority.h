@@ -63,8 +63,8 @@ struct MasterState {
   // Returns whether a replica is not stale: it was written under `block_stamp`, or under a later
   // stamp of the same or of this cluster. A higher stamp of an unrelated cluster does not count.
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
-  // For MasterLink::HasCapture, which also excludes a rollback.
-  bool MayHaveCapture(const OpenBlock& replica, const ns::Capture& capture) const;
+  // For MasterLink::IsWriterOf, which also excludes a rollback.
+  bool MayBeWriterOf(const ns::Capture& capture, uint64_t stamp) const;
 };
 
 // Returns whether `now` can be `seen` or a later state of the same history. `gaps` are the stamps

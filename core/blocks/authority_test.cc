@@ -51,9 +51,8 @@ TEST_F(AuthorityTest, APastStateTakesNoLaterReplicaForACapture) {
   capture.block.generation_stamp = kOwn;
   for (const auto kind : {kLive, kSafeMode, kSuperseded, kPast}) {
     master_state_.cluster_mode.kind = kind;
-    EXPECT_TRUE(master_state_.MayHaveCapture({.generation_stamp = kOwn}, capture));
-    EXPECT_EQ(master_state_.MayHaveCapture({.generation_stamp = kOwn + 1}, capture),
-              kind == kLive || kind == kSafeMode);
+    EXPECT_TRUE(master_state_.MayBeWriterOf(capture, kOwn));
+    EXPECT_EQ(master_state_.MayBeWriterOf(capture, kOwn + 1), kind == kLive || kind == kSafeMode);
   }
 }
 

@@ -37,16 +37,8 @@ absl::StatusOr<std::optional<ns::Object>> StoreFromObjects(const Context& contex
                                                            const ns::Capture& capture) {
   ns::BlockState state{.file_id = capture.file_id, .ns = capture.ns, .block = capture.block};
   state.block.bytes = capture.stored_bytes;
-  uint64_t last_stamp = capture.last_stamp == 0 ? UINT64_MAX : capture.last_stamp;
-  // An earlier cluster may have lost these bytes, and appended others under a later stamp.
-  if (!master_state.Owns(capture.block.generation_stamp))
-    last_stamp = capture.block.generation_stamp;
-  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list, context.masters->AskOf<ns::VolumeList>(
-                                                      master_state.cluster(), ns::ListVolumes{}));
-  // So may a history that the masters have lost in a rollback.
   const auto is_same_writer = [&](uint64_t stamp) {
-    return stamp == capture.block.generation_stamp ||
-           (stamp <= last_stamp && WasHandedOut(stamp, list));
+    return context.masters->IsWriterOf(master_state, capture, stamp);
   };
   return SalvageBlock(context, state, std::nullopt, {.admits = is_same_writer});
 }
@@ -74,7 +66,7 @@ std::optional<CaptureUploader::Job> CaptureUploader::Plan(const ns::Capture& cap
 }
 
 absl::Status CaptureUploader::Store(const Job& job) const {
-  const std::optional<Replica> replica = context_.replicas->Look(job.block).value_or(std::nullopt);
+  std::optional<Replica> replica = context_.replicas->Look(job.block).value_or(std::nullopt);
   if (!replica.has_value() && !job.searches) return absl::OkStatus();
   MasterState master_state;
   const absl::StatusOr<ns::Capture> capture =
@@ -82,12 +74,9 @@ absl::Status CaptureUploader::Store(const Job& job) const {
   if (absl::IsNotFound(capture.status())) return absl::OkStatus();
   if (!capture.ok() || capture->stored() || !master_state.acts()) return capture.status();
 
+  JFS_RETURN_IF_ERROR(KeepIfItHasCapture(context_, master_state, *capture, &replica));
   std::optional<ns::Object> object;
-  JFS_ASSIGN_OR_RETURN(const bool in_replica,
-                       replica.has_value()
-                           ? context_.masters->HasCapture(master_state, replica->block, *capture)
-                           : false);
-  if (replica.has_value() && in_replica) {
+  if (replica.has_value()) {
     JFS_ASSIGN_OR_RETURN(object, StoreFromReplica(context_, *capture, *replica));
   } else if (job.searches) {
     JFS_ASSIGN_OR_RETURN(object, StoreFromObjects(context_, master_state, *capture));

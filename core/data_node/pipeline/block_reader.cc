@@ -50,11 +50,7 @@ absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken
   // A corrupt replica must not hide what the store has.
   const bool needs_replica = !capture.stored() && (wanted_bytes == 0 || !enough_stored);
   if (!needs_replica) replica.reset();
-  if (replica) {
-    JFS_ASSIGN_OR_RETURN(const bool has_capture,
-                         context.masters->HasCapture(master_state, replica->block, capture));
-    if (!has_capture) replica.reset();
-  }
+  JFS_RETURN_IF_ERROR(KeepIfItHasCapture(context, master_state, capture, &replica));
   if (!FollowsInSameCluster(capture.block.generation_stamp, generation_stamp) ||
       !(enough_stored || replica)) {
     return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,
@@ -83,6 +79,19 @@ absl::StatusOr<BlockReader> OpenObjectOf(const Context& context, const BlockToke
 }
 
 }  // namespace
+
+absl::Status KeepIfItHasCapture(const Context& context, const MasterState& master_state,
+                                const ns::Capture& capture, std::optional<Replica>* replica) {
+  if (!replica->has_value()) return absl::OkStatus();
+  const OpenBlock& block = (*replica)->block;
+  const bool covers =
+      block.bytes >= capture.block.bytes && block.prefix.bytes <= capture.stored_bytes;
+  JFS_ASSIGN_OR_RETURN(
+      const bool has_capture,
+      covers ? context.masters->IsWriterOf(master_state, capture, block.generation_stamp) : false);
+  if (!has_capture) replica->reset();
+  return absl::OkStatus();
+}
 
 absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block,
                                        uint64_t generation_stamp, uint64_t known_bytes) {

@@ -163,6 +163,11 @@ class BlockReader {
   Chunks chunks_;
 };
 
+// Resets `*replica` unless it has the bytes that a snapshot captured of an open file. REQUIRES:
+// `capture` came with `master_state`, and was requested after the replica was read.
+absl::Status KeepIfItHasCapture(const Context& context, const MasterState& master_state,
+                                const ns::Capture& capture, std::optional<Replica>* replica);
+
 }  // namespace jfs::blocks
 
 #endif  // CORE_DATA_NODE_PIPELINE_BLOCK_READER_H_

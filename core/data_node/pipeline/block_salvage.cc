@@ -115,7 +115,9 @@ class Salvage {
         present_ ? UINT64_MAX : listing.FindCutAfter(state_.block.generation_stamp);
     for (const BlockVersion& version : ListVersions(footers)) {
       if (version.generation_stamp > cut) break;
-      if (options.admits && !options.admits(version.generation_stamp)) break;
+      JFS_ASSIGN_OR_RETURN(const bool admitted,
+                           options.admits ? options.admits(version.generation_stamp) : true);
+      if (!admitted) break;
       JFS_ASSIGN_OR_RETURN(const bool goes_on, Consider(version));
       if (!goes_on) break;
     }

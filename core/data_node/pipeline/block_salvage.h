@@ -18,7 +18,7 @@ namespace jfs::blocks {
 
 struct SalvageOptions {
   // If set, objects are ignored from the first generation stamp on that it refuses.
-  std::function<bool(uint64_t)> admits = nullptr;
+  std::function<absl::StatusOr<bool>(uint64_t)> admits = nullptr;
   // The block is closed although synced bytes may be missing, and a later append can put others in
   // their place. No object would show that, so the store gets a cut marker.
   bool forced = false;

@@ -72,14 +72,14 @@ absl::StatusOr<ns::Capture> MasterLink::FindCapture(ns::BlockId block, ns::Snaps
   return std::move(found.captures.front());
 }
 
-absl::StatusOr<bool> MasterLink::HasCapture(const MasterState& master_state,
-                                            const OpenBlock& replica, const ns::Capture& capture) {
-  if (!master_state.MayHaveCapture(replica, capture)) return false;
-  if (replica.generation_stamp == capture.block.generation_stamp) return true;
+absl::StatusOr<bool> MasterLink::IsWriterOf(const MasterState& master_state,
+                                            const ns::Capture& capture, uint64_t stamp) {
+  if (!master_state.MayBeWriterOf(capture, stamp)) return false;
+  if (stamp == capture.block.generation_stamp) return true;
   // In a history that the masters have lost, a truncation may have come before that stamp.
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
                        AskOf<ns::VolumeList>(master_state.cluster(), ns::ListVolumes{}));
-  return WasHandedOut(replica.generation_stamp, list);
+  return WasHandedOut(stamp, list);
 }
 
 absl::StatusOr<std::vector<ns::Capture>> MasterLink::ListCapturesOf(ns::BlockId block) {

@@ -72,10 +72,10 @@ class MasterLink {
   // NotFound if its snapshot was deleted.
   absl::StatusOr<ns::Capture> FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
                                           MasterState* master_state);
-  // Returns whether a replica has the bytes that a snapshot captured of an open file. REQUIRES:
-  // `capture` came with `master_state`, and was requested after `replica` was read.
-  absl::StatusOr<bool> HasCapture(const MasterState& master_state, const OpenBlock& replica,
-                                  const ns::Capture& capture);
+  // Returns whether what was written under `stamp` agrees with the bytes that a snapshot captured.
+  // REQUIRES: `capture` came with `master_state`.
+  absl::StatusOr<bool> IsWriterOf(const MasterState& master_state, const ns::Capture& capture,
+                                  uint64_t stamp);
   // Returns the captures of a block that are not stored yet.
   absl::StatusOr<std::vector<ns::Capture>> ListCapturesOf(ns::BlockId block);
 
