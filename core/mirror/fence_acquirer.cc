@@ -58,8 +58,14 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
                   Event::Severity::kInfo);
   }
   if (fence.has_value() && fence->cluster == writer_.cluster && fence->lineage == writer_.lineage) {
-    if (fence->term > writer_.term) io_->status().found_ahead = kMaxSequence;
-    if (fence->last > io_->outbox_end().last) io_->status().found_ahead = fence->last;
+    // The fence is not read again in this term, and the state may pass its sequence meanwhile. So
+    // the sequence is only for a writer whose outbox need not reach it.
+    const bool ahead = fence->last > io_->outbox_end().last;
+    if (fence->term > writer_.term || (ahead && !writer_.claim_only && !writer_.backfill)) {
+      io_->status().found_ahead = kMaxSequence;
+    } else if (ahead) {
+      io_->status().found_ahead = fence->last;
+    }
   }
   OwnHistory own;
   if (fence.has_value() && !writer_.claim_only) {
