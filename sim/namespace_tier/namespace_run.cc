@@ -148,6 +148,9 @@ class NamespaceRun {
   }
 
   void Apply(const ns::CommandBatch& batch) {
+    // No report can be repeated from before that: masters refuse the servers of that time.
+    const bool was_bound = std::ranges::any_of(
+        steady_.get().volumes(), [](const auto& volume) { return !volume.namespaces.empty(); });
     const std::vector<model::Outcome> outcomes = model_.Apply(batch);
     const std::vector<ns::Reply> replies = steady_.Apply(batch);
     CHECK_EQ(replies.size(), outcomes.size());
@@ -160,8 +163,9 @@ class NamespaceRun {
       if (counts_ != nullptr) Tally(batch.commands[i], outcomes[i]);
       Compare(call, outcomes[i], replies[i]);
       const ns::Operation& operation = batch.commands[i].operation;
-      if (outcomes[i].changed && (std::holds_alternative<ns::StoreBlock>(operation) ||
-                                  std::holds_alternative<ns::EndBlockRecovery>(operation))) {
+      const bool is_report = std::holds_alternative<ns::StoreBlock>(operation) ||
+                             std::holds_alternative<ns::EndBlockRecovery>(operation);
+      if (outcomes[i].changed && is_report && was_bound) {
         reports_.push_back(batch.commands[i]);
       }
     }
