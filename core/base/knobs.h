@@ -47,7 +47,8 @@ namespace jfs {
   X(kChildrenAhead, "subdirectories read ahead", 16, 1)                      \
   X(kDigestPieceBytes, "bytes digested at once", 256 << 10, 64)              \
   X(kHolds, "holds before they merge", 1'000, 4)                             \
-  X(kCaptures, "captures of a snapshot", 10'000, 24)
+  X(kCaptures, "captures of a snapshot", 10'000, 24)                         \
+  X(kPrefetchedFiles, "files prefetched for a scan", 128, 1)
 
 enum class Knob : uint8_t {
 #define JFS_KNOB_NAME(name, text, value, unit) name,

@@ -151,6 +151,9 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
               ns::Query(ns::ListBlockRecoveries{call.after, LimitOf(Knob::kRecoveriesPerPage)}));
         } else if constexpr (std::is_same_v<Call, FindLiveWriters>) {
           return Plan(ns::Query(ns::FindBlock{call.file_id, call.block}));
+        } else if constexpr (std::is_same_v<Call, PlanPrefetch>) {
+          return Plan(
+              ns::Query(ns::ListNextFiles{call.file_id, prefetches_.CountEntriesFor(call)}));
         } else if constexpr (std::is_constructible_v<ns::Query, Call>) {
           return Plan(ns::Query(std::move(call)));
         } else {
@@ -170,6 +173,10 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
       [&]<typename Value>(const Value& value) {
         if constexpr (std::is_same_v<Value, ns::BlockRecoveries>) {
           response.value = Assign(std::get<Poll>(request.call), value, now);
+        } else if constexpr (std::is_same_v<Value, ns::NextFiles>) {
+          response.value = prefetches_.Plan(
+              std::get<PlanPrefetch>(request.call), value.blocks,
+              [this](const ns::Block& block) { return !FindCaching(block).empty(); }, now);
         } else if constexpr (std::is_constructible_v<MasterResponse::Value, Value>) {
           response.value = value;
         }
@@ -367,6 +374,15 @@ void BlockManager::AddHomes(ns::BlockId block, size_t count,
   }
 }
 
+std::vector<const DataServerInfo*> BlockManager::FindCaching(const ns::Block& block) const {
+  // The largest extent stands for the block.
+  ns::Extent largest = block.object.last();
+  for (const ns::Extent& extent : block.object.base) {
+    if (extent.bytes() > largest.bytes()) largest = extent;
+  }
+  return servers_.FindReady(caches_.Find(largest.stamp));
+}
+
 size_t BlockManager::NoteReader(const ns::BlockLocations& file, const NetworkPlace& reader) const {
   // Each task opens the whole file, but reads one block of it.
   const uint64_t blocks =
@@ -379,12 +395,10 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
                                                         const NetworkPlace& reader,
                                                         bool for_scheduler, size_t count,
                                                         size_t copies) const {
-  // The largest extent stands for the block.
-  ns::Extent largest = block.object.last();
-  for (const ns::Extent& extent : block.object.base) {
-    if (extent.bytes() > largest.bytes()) largest = extent;
-  }
-  std::vector<const DataServerInfo*> found = servers_.FindReady(caches_.Find(largest.stamp));
+  std::vector<const DataServerInfo*> found = FindCaching(block);
+  if (const std::string* const prefetching = prefetches_.FindServer(block.id, servers_.now());
+      found.empty() && prefetching != nullptr)
+    found = servers_.FindReady({*prefetching});
   if (copies > 1) AddHomes(block.id, copies, &found);
   // Readers at the same distance spread over the copies.
   const uint64_t spread = HashCombine(Hash64(reader.address), block.id);

@@ -17,6 +17,7 @@
 #include "core/block_manager/block_recovery.h"
 #include "core/block_manager/cache_map.h"
 #include "core/block_manager/data_server_registry.h"
+#include "core/block_manager/prefetch_planner.h"
 #include "core/block_manager/read_demand.h"
 #include "core/blocks/block_token.h"
 #include "core/blocks/master_protocol.h"
@@ -159,6 +160,8 @@ class BlockManager {
   bool IsForeign(uint64_t cluster) const;
   void KeepEarlyHeartbeat(const DataServerInfo& server, Micros now);
   bool IsExcluded(const DataServerInfo& server) const;
+  // Returns the ready servers that have reported a stored block as cached.
+  std::vector<const DataServerInfo*> FindCaching(const ns::Block& block) const;
   // Adds servers that should cache a block, until there are `count`, or no more.
   void AddHomes(ns::BlockId block, size_t count, std::vector<const DataServerInfo*>* servers) const;
   // Returns the tasks that concern the server itself.
@@ -175,6 +178,7 @@ class BlockManager {
   std::map<std::string, DataServerInfo> early_heartbeats_;
   CacheMap caches_;
   mutable ReadDemand demand_;
+  PrefetchPlanner prefetches_;
   uint64_t cluster_ = 0;
   ns::ClusterMode cluster_mode_;
   uint64_t mirrored_stamp_ = UINT64_MAX;         // see MasterResponse

@@ -33,7 +33,8 @@ enum class Event : uint8_t {
   kObjectChecked,
   kObjectLost,  // found missing or corrupt
   kCacheHitBytes,
-  kCacheMissBytes,  // that a reader has got from the store
+  kCacheMissBytes,      // that a reader has got from the store
+  kCachePrefetchBytes,  // of files that no client had opened
   kCacheEviction,
   kCacheCorrupt,  // an object in the cache does not match its checksums
   kCacheError,    // of a cache disk

@@ -23,7 +23,8 @@ constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>>
     "listVolumes",  "openVolume",       "reserveStamps",   "storeBlock",    "findBlock",
     "pollTasks",    "endBlockRecovery", "listDeadObjects", "forgetObjects", "listUsedObjects",
     "markBlock",    "listFaultyBlocks", "supersede",       "inheritHolds",  "discardObject",
-    "listCaptures", "findCapture",      "storeCapture",    "findExtent",    "findLiveWriters"};
+    "listCaptures", "findCapture",      "storeCapture",    "findExtent",    "findLiveWriters",
+    "planPrefetch"};
 
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
@@ -76,6 +77,8 @@ void CallFields(Archive& a, T& call) {
     a(call.stamp);
   } else if constexpr (kIs<T, FindLiveWriters>) {
     a(call.period);
+  } else if constexpr (kIs<T, PlanPrefetch>) {
+    a(call.server, call.client);
   } else if constexpr (kIs<T, ns::DiscardObject>) {
     a(call.block, call.object);
   }
@@ -97,6 +100,8 @@ template <typename Archive, typename T>
 void ValueFields(Archive& a, T& value) {
   if constexpr (kIs<T, Tasks>) {
     TasksFields(a, value);
+  } else if constexpr (kIs<T, Prefetch>) {
+    a(value.blocks, value.trigger);
   } else {
     a(value);
   }

@@ -92,14 +92,33 @@ struct FindLiveWriters {
   Duration period = 0;
 };
 
+// Returns whether an object is small enough to be fetched before its file is opened. A stream gets
+// all of such a block with its first request, however little it reads.
+inline bool IsPrefetched(const ns::Object& object) { return object.bytes <= (1 << 20); }
+
+// Says that a client reads a small block that the server has not cached, or Prefetch::trigger.
+// Release 0.4.0 refuses it.
+struct PlanPrefetch {
+  ns::InodeId file_id = 0;
+  ns::BlockId block = 0;
+  std::string server;
+  uint64_t client = 0;  // a hash of its name
+};
+
+struct Prefetch {
+  std::vector<ns::BlockState> blocks = {};  // for the server's cache, the most urgent first
+  ns::BlockId trigger = 0;                  // the server is to ask again when it is read; 0: none
+  friend bool operator==(const Prefetch&, const Prefetch&) = default;
+};
+
 struct MasterRequest {
   // The place of a call is its number on the wire.
-  using Call =
-      std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
-                   ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
-                   ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock, ns::ListBlockFaults,
-                   ns::Supersede, ns::HoldObjects, ns::DiscardObject, ns::ListCaptures,
-                   ns::FindCapture, ns::StoreCapture, ns::FindExtent, FindLiveWriters>;
+  using Call = std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
+                            ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
+                            ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock,
+                            ns::ListBlockFaults, ns::Supersede, ns::HoldObjects, ns::DiscardObject,
+                            ns::ListCaptures, ns::FindCapture, ns::StoreCapture, ns::FindExtent,
+                            FindLiveWriters, PlanPrefetch>;
   // The cluster that the server belongs to. Masters of another one refuse all calls but
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;
@@ -109,7 +128,7 @@ struct MasterRequest {
 struct MasterResponse {
   using Value =
       std::variant<std::monostate, ns::VolumeList, ns::Volume, ns::NewStamps, ns::BlockState, Tasks,
-                   ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures>;
+                   ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures, Prefetch>;
   ns::Position position;  // of the state that has answered
   Value value;
   ns::ClusterMode cluster_mode = {};  // of that state

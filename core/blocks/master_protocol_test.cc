@@ -60,6 +60,8 @@ TEST(MasterProtocolTest, CallsArriveWithAllTheirFields) {
                 [](auto& c) { return std::tie(c.file_id, c.block, c.stamp); });
   ExpectArrives(FindLiveWriters{1, 2, 3}, "findLiveWriters",
                 [](auto& c) { return std::tie(c.file_id, c.block, c.period); });
+  ExpectArrives(PlanPrefetch{1, 2, "a", 3}, "planPrefetch",
+                [](auto& c) { return std::tie(c.file_id, c.block, c.server, c.client); });
   ExpectArrives(ns::ListBlockFaults{1, 2}, "listFaultyBlocks",
                 [](auto& c) { return std::tie(c.after, c.limit); });
 }
@@ -91,7 +93,8 @@ TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
       ns::DeadObjects{{{kDead, kObject}}, kDead, true, true, 1, 2},
       ns::UsedObjects{{{1, 2, 3, kObject}}, "next", {4}, {5}},
       ns::BlockFaults{{{1, 2, "/f", state.block, ns::BlockFault::kIncomplete}}, 3},
-      ns::Captures{{{1, 2, 3, 4, state.block, 5, "a,b", 6}}, "next"}};
+      ns::Captures{{{1, 2, 3, 4, state.block, 5, "a,b", 6}}, "next"},
+      Prefetch{{state}, 3}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   for (const MasterResponse::Value& value : values) {
     const MasterResponse response{ns::Position::Of(2, 9), value,

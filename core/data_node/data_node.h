@@ -18,6 +18,7 @@
 #include "core/data_node/maintenance/replica_recovery.h"
 #include "core/data_node/maintenance/schedule.h"
 #include "core/data_node/maintenance/scrubber.h"
+#include "core/data_node/pipeline/file_prefetcher.h"
 
 namespace jfs::blocks {
 
@@ -69,6 +70,7 @@ class DataNode {
   std::unique_ptr<ReplicaMap> replicas_;
   std::unique_ptr<Volumes> volumes_;
   Context context_;
+  FilePrefetcher prefetcher_;
   Drainer drainer_;
   ReplicaRecovery recovery_;
   GarbageCollector collector_;

@@ -47,6 +47,8 @@ constexpr EventMetric kEventMetrics[] = {
     {Event::kObjectLost, "jfs_data_objects_lost", "Objects found missing or corrupt."},
     {Event::kCacheHitBytes, "jfs_data_cache_hit_bytes", "Bytes that readers got from the cache."},
     {Event::kCacheMissBytes, "jfs_data_cache_miss_bytes", "Bytes that readers got from a bucket."},
+    {Event::kCachePrefetchBytes, "jfs_data_cache_prefetch_bytes",
+     "Bytes of small files that were fetched ahead of a scan."},
     {Event::kCacheEviction, "jfs_data_cache_evictions", "Objects evicted from the cache."},
     {Event::kCacheCorrupt, "jfs_data_cache_corrupt",
      "Cached objects that failed verification and were evicted."},

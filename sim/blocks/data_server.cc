@@ -34,6 +34,7 @@ std::optional<Probe> ProbeOf(blocks::Event event) {
       {kReplicaQuarantined, Probe::kReplicasQuarantined},
       {kReaderRedirected, Probe::kReadersRedirected},
       {kCacheHitBytes, Probe::kCacheHits},
+      {kCachePrefetchBytes, Probe::kBytesPrefetched},
       {kCacheEviction, Probe::kCacheEvictions},
       {kCacheCorrupt, Probe::kCacheErrors},
       {kCacheError, Probe::kCacheErrors},

@@ -5,6 +5,7 @@
 
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_reader.h"
+#include "core/data_node/pipeline/file_prefetcher.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -38,7 +39,8 @@ void ReadSnapshotFile(Site* site, Dice* dice, ContentOracle::Tick start, const s
 }  // namespace
 
 absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
-                                        const blocks::LocatedBlock& located) {
+                                        const blocks::LocatedBlock& located,
+                                        std::string_view scanner) {
   const ns::Block& block = located.block;
   const blocks::BlockToken token =
       blocks::DecodeBlockToken(blocks::EncodeBlockToken(located.token)).value();
@@ -46,6 +48,7 @@ absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
       blocks::BlockReader reader,
       blocks::BlockReader::Open(context, token, block.id, block.generation_stamp, block.bytes));
   if (reader.bytes() < block.bytes) return absl::OutOfRangeError("the block is shorter");
+  if (!scanner.empty()) context.prefetcher->NoteRead(scanner, reader);
   blocks::BlockReader::Piece piece;
   JFS_RETURN_IF_ERROR(reader.Read(0, block.bytes, &piece));
   JFS_RETURN_IF_ERROR(reader.Verify(0, piece));

@@ -9,9 +9,11 @@
 
 namespace jfs::sim {
 
-// Reads all of a block. OutOfRange if the server has fewer bytes.
+// Reads all of a block. OutOfRange if the server has fewer bytes. `scanner` names a client for
+// which the next files may be prefetched.
 absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
-                                        const blocks::LocatedBlock& located);
+                                        const blocks::LocatedBlock& located,
+                                        std::string_view scanner = {});
 
 // Takes a snapshot of the root, reads the files that were open again and again while their writers
 // go on, and deletes it. Violates if a block has wrong bytes, changes, or loses its object.

@@ -414,6 +414,9 @@ struct QueryText {
   std::string operator()(const ns::FindExtent& q) const {
     return absl::StrCat("extent block=", q.block, " stamp=", q.stamp);
   }
+  std::string operator()(const ns::ListNextFiles& q) const {
+    return absl::StrCat("next-files id=", q.file_id, " limit=", q.limit);
+  }
   std::string operator()(const ns::ListBlockFaults& q) const {
     return absl::StrCat("block-faults after=", q.after, " limit=", q.limit);
   }
@@ -543,6 +546,9 @@ struct ValueText {
   }
   std::string operator()(const ns::Captures& v) const {
     return absl::StrCat(v.captures.size(), " captures");
+  }
+  std::string operator()(const ns::NextFiles& v) const {
+    return absl::StrCat(v.blocks.size(), " next files");
   }
   std::string operator()(const ns::SnapshotList& v) const {
     return absl::StrCat(v.snapshots.size(), " snapshots");

@@ -109,8 +109,10 @@ class Inquirer {
              ns::GetMigration{0, 100}}) {
       Ask(query);
     }
-    for (const auto& used : Ask<ns::UsedObjects>(ns::ListUsedObjects{}).objects)
+    for (const auto& used : Ask<ns::UsedObjects>(ns::ListUsedObjects{}).objects) {
       Ask(ns::FindExtent{used.file_id, used.block, random_.Chance(1, 4) ? 0 : used.stamp});
+      Ask(ns::ListNextFiles{used.file_id, 4});
+    }
     for (const ns::Capture& capture : Ask<ns::Captures>(ns::ListCaptures{}).captures)
       Ask(ns::FindCapture{capture.block.id, capture.snapshot});
     for (const ns::Zone& zone : Ask<ns::ZoneList>(ns::ListZones{}).zones)

@@ -18,7 +18,7 @@ constexpr Duration kFileTimeout = 20 * kSecond;
 constexpr uint64_t kFileBlockBytes = 1 << 20;
 
 absl::StatusOr<std::string> ReadLastBlock(DataServer* server, const blocks::LocatedFile& file,
-                                          uint64_t bytes) {
+                                          uint64_t bytes, const std::string& scanner) {
   blocks::LocatedBlock last = *file.last;
   if (!file.last_complete) {
     JFS_ASSIGN_OR_RETURN(last.block.bytes, AskVisibleLength(server, last.block));
@@ -26,11 +26,14 @@ absl::StatusOr<std::string> ReadLastBlock(DataServer* server, const blocks::Loca
   last.block.bytes = std::min(last.block.bytes, bytes);
   if (last.block.bytes == 0) return "";
   return server->Serve(
-      [last](const blocks::Context& context) { return ReadLocated(context, last); }, kFileTimeout);
+      [last, scanner](const blocks::Context& context) {
+        return ReadLocated(context, last, scanner);
+      },
+      kFileTimeout);
 }
 
 absl::StatusOr<std::string> ReadFromAnyServer(const Site& site, const blocks::LocatedFile& file,
-                                              uint64_t bytes) {
+                                              uint64_t bytes, const std::string& scanner = "") {
   if (!file.last.has_value() || (file.last->servers.empty() && file.last->block.bytes == 0))
     return "";
   absl::StatusOr<std::string> read = absl::UnavailableError("its block has no location");
@@ -40,7 +43,7 @@ absl::StatusOr<std::string> ReadFromAnyServer(const Site& site, const blocks::Lo
     if (site.servers.contains(info->id)) servers.push_back(site.servers.at(info->id));
   }
   for (DataServer* const server : servers) {
-    read = ReadLastBlock(server, file, bytes);
+    read = ReadLastBlock(server, file, bytes, scanner);
     if (read.ok()) return read;
   }
   return absl::DataLossError(read.status().message());
@@ -217,7 +220,8 @@ absl::Status FileClient::Delete(const std::string& path) {
   return port().Do<ns::Truth>(ns::Delete{path}).status();
 }
 
-absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t bytes) const {
+absl::StatusOr<std::string> FileClient::ReadAs(const std::string& scanner, const std::string& path,
+                                               uint64_t bytes) const {
   Trace("read " + path);
   const auto answer =
       port().Ask([&](auto&) { return MasterGroup::Plan(ns::GetBlockLocations{path}); });
@@ -226,8 +230,8 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path, uint64_t b
   }
   JFS_ASSIGN_OR_RETURN(const auto locations, MasterGroup::ValueOf<ns::BlockLocations>(answer));
   return ReadFromAnyServer(
-      *site_, blocks::LocateFile(*answer->manager, ns_, locations, answer->reply.server, {}),
-      bytes);
+      *site_, blocks::LocateFile(*answer->manager, ns_, locations, answer->reply.server, {}), bytes,
+      scanner);
 }
 
 absl::StatusOr<std::string> FileClient::ReadOldBlock(ns::InodeId file,

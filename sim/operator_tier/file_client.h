@@ -77,7 +77,13 @@ class FileClient {
   // Waits until the block store has all bytes of all snapshots.
   absl::Status AwaitSnapshotsStored() const;
   // Reads up to so many of the first bytes. NotFound if there is no such file.
-  absl::StatusOr<std::string> Read(const std::string& path, uint64_t bytes = UINT64_MAX) const;
+  absl::StatusOr<std::string> Read(const std::string& path, uint64_t bytes = UINT64_MAX) const {
+    return ReadAs("", path, bytes);
+  }
+  // Reads all of a file, and has the next ones prefetched if it reads them in order.
+  absl::StatusOr<std::string> Scan(const std::string& path) const {
+    return ReadAs(name_, path, UINT64_MAX);
+  }
   // Reads a block of a deleted file, as `nameraft undelete` does.
   absl::StatusOr<std::string> ReadOldBlock(ns::InodeId file, const ns::Block& block) const;
   bool Writes(const std::string& path) const { return streams_.contains(path); }
@@ -105,6 +111,8 @@ class FileClient {
 
   MasterGroup& port() const { return port_ != nullptr ? *port_ : *site_->masters; }
   void Trace(const std::string& call) const;
+  absl::StatusOr<std::string> ReadAs(const std::string& scanner, const std::string& path,
+                                     uint64_t bytes) const;
   absl::StatusOr<Output> Create(const std::string& path);
   absl::StatusOr<Output> Append(const std::string& path);
   void SetPipeline(const std::string& servers, Output* out) const;

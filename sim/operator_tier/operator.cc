@@ -54,7 +54,8 @@ constexpr struct {
                  {"imports", &MakeImportActor},
                  {"rogue writers", &MakeRogueWriterActor},
                  {"volumes", &MakeVolumeActor},
-                 {"bulk", &MakeBulkActor}};
+                 {"bulk", &MakeBulkActor},
+                 {"scans", &MakeScanActor}};
 
 struct Procedure {
   const char* name;

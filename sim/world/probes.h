@@ -156,6 +156,7 @@ namespace jfs::sim {
   X(kOpenBlocksRead, "lengths of open blocks told")                     \
   X(kReadersRedirected, "readers sent to a newer object")               \
   X(kCacheHits, "bytes read from a cache")                              \
+  X(kBytesPrefetched, "bytes prefetched for a scan")                    \
   X(kCacheEvictions, "objects evicted from a cache")                    \
   X(kCacheErrors, "errors and corruption in a cache")                   \
   X(kObjectsScrubbed, "objects scrubbed")                               \

@@ -638,7 +638,8 @@ TEST(FormatsTest, CallsOfDataServers) {
       FindCapture{7, 3},
       StoreCapture{7, 3, 1009, kPlain},
       FindExtent{16400, 7, 1005},
-      blocks::FindLiveWriters{16400, 7, 100}};
+      blocks::FindLiveWriters{16400, 7, 100},
+      blocks::PlanPrefetch{16400, 7, "a", kLarge}};
   ASSERT_EQ(calls.size(), std::variant_size_v<MasterRequest::Call>);
   Samples samples;
   for (const MasterRequest::Call& call : calls) {
@@ -662,7 +663,8 @@ TEST(FormatsTest, CallsOfDataServers) {
       kDead,
       kUsed,
       kFaults,
-      Captures{{kCapture}, "next"}};
+      Captures{{kCapture}, "next"},
+      blocks::Prefetch{{kBlockState}, 7}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   const ClusterMode mode = {ClusterMode::Kind::kSafeMode, 4, 1010, true, true};
   for (const MasterResponse::Value& value : values) {

@@ -101,6 +101,30 @@ def test_policies_and_commands(check, cached):
     wait_for("a new policy and a deletion to evict their blocks", lambda: not cached.files())
 
 
+def test_a_scan_of_small_files_is_prefetched(check, work, cluster, store):
+    cluster.start(masters=1, data_servers=3, data_settings=store.settings("scanned"))
+    (work / "small").mkdir()
+    contents = [random_file(work / f"small/{number:03}", 1000).read_bytes() for number in range(100)]
+    cluster.fs("-put", work / "small", "/").must()
+    client = Client(work / "client", ",".join([cluster.masters] * 3))
+
+    def evict():
+        wait_for("the replicas to enter the caches", lambda: not any(cluster.directory.glob("data-*/*.data")))
+        wait_for("empty caches", lambda: cluster.jfs("-uncache", "/").ok and not any(cluster.directory.glob("data-*/cache/*_*")))
+        time.sleep(3)  # for the cache reports
+
+    def prefetched():
+        time.sleep(1.2)
+        return sum(cluster.data_metric("jfs_data_cache_prefetch_bytes", number) for number in (1, 2, 3))
+
+    evict()
+    backwards = cluster.fs("-cat", *(f"/small/{number:03}" for number in reversed(range(100)))).stdout
+    check.that("another order prefetches nothing", backwards == b"".join(reversed(contents)) and prefetched() == 0)
+    evict()
+    check.that("the stock client gets the bytes", client.fs("-cat", "/small/*").stdout == b"".join(contents))
+    check.that("most files were prefetched, and none twice", 50_000 <= prefetched() <= 97_000)
+
+
 def test_an_append_costs_what_it_adds(check, cached, work):
     cached.put("/log", 16 * MIB)
     before = {way: cached.metric(f'store_bytes.*direction="{way}"') for way in ("sent", "received")}

@@ -36,6 +36,12 @@ CacheDisk* BlockCache::Open(const CacheItem& item) {
   return disks_[std::ranges::upper_bound(ends, place) - ends.begin()].get();
 }
 
+bool BlockCache::Has(const CacheKey& key) {
+  return std::ranges::any_of(disks_, [&](const std::unique_ptr<CacheDisk>& disk) {
+    return disk->CachedUntil(key, 0, key.bytes) == key.bytes;
+  });
+}
+
 void BlockCache::EvictReplaced(const CacheKey& key, const ns::Object& stored) {
   for (const std::unique_ptr<CacheDisk>& disk : disks_) {
     for (std::optional<CacheItem> old = disk->FindAfter({key.volume, key.block}, false);

@@ -21,6 +21,8 @@ class BlockCache {
   // Returns the disk that has the object or would get it, after applying the item's policy. Null
   // if the object is not to be cached.
   CacheDisk* Open(const CacheItem& item);
+  // Returns whether all of the object is cached.
+  bool Has(const CacheKey& key);
   // Evicts the objects of the key's block that `stored` does not have, such as merged extents.
   void EvictReplaced(const CacheKey& key, const ns::Object& stored);
   void Evict(const CacheKey& key);

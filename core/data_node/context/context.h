@@ -21,6 +21,7 @@
 namespace jfs::blocks {
 
 class Drainer;
+class FilePrefetcher;
 
 struct DataNodeOptions {
   uint64_t reserve_bytes = 0;  // of each staging disk, which new replicas do not use
@@ -69,6 +70,7 @@ struct Context {
   BlockCache* cache = nullptr;
   SegmentFetcher* fetcher = nullptr;
   Drainer* drainer = nullptr;
+  FilePrefetcher* prefetcher = nullptr;
 
   // Returns OK if this server is ready, and belongs to the cluster that has made the token.
   absl::Status CheckToken(const BlockToken& token) const;

@@ -417,6 +417,27 @@ absl::Status BlockReader::Preload(uint64_t begin, uint64_t end) {
   return absl::OkStatus();
 }
 
+bool BlockReader::IsPrefetchable() const {
+  return cached() && !replica_.has_value() && policy_ != ns::StoragePolicy::kCold &&
+         IsPrefetched(object_);
+}
+
+bool BlockReader::IsInCache() const {
+  return std::ranges::all_of(
+      parts_, [this](const Part& part) { return context_->cache->Has(part.stored.key()); });
+}
+
+void BlockReader::Prefetch() const {
+  if (!IsPrefetchable()) return;
+  for (const Part& part : parts_) {
+    const CacheItem item{part.stored.key(), file_id_, policy_};
+    if (context_->cache->Has(item.key)) continue;
+    CacheDisk* const cache = context_->cache->Open(item);
+    if (cache != nullptr && context_->fetcher->Fetch({part.stored, item, cache, 0, item.key.bytes}))
+      context_->env->Count(Event::kCachePrefetchBytes, item.key.bytes);
+  }
+}
+
 absl::Status BlockReader::Evict() {
   if (!cached() || replica_.has_value()) return absl::OkStatus();
   if (policy_ == ns::StoragePolicy::kHot)

@@ -54,6 +54,8 @@ class BlockReader {
 
   // Returns how many bytes may be read. The object can have more, which a truncation has removed.
   uint64_t bytes() const { return bytes_; }
+  ns::InodeId file_id() const { return file_id_; }
+  ns::BlockId block() const { return block_; }
   // As Readahead::Expect.
   void Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker = nullptr);
 
@@ -97,6 +99,12 @@ class BlockReader {
   // nothing if the store is not cached. FailedPrecondition if the storage policy forbids it.
   absl::Status Preload(uint64_t begin, uint64_t end);
   absl::Status Evict();
+  // Returns whether it is a small block that is read through the cache.
+  bool IsPrefetchable() const;
+  // Returns whether the cache has all of it. REQUIRES: IsPrefetchable().
+  bool IsInCache() const;
+  // Begins to bring it into the cache, if it is prefetchable and memory is plenty.
+  void Prefetch() const;
   // Compares the data of a piece with its checksums.
   absl::Status Verify(uint64_t begin, const Piece& piece) const;
 

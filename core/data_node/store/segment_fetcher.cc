@@ -89,8 +89,10 @@ std::shared_ptr<const Segment> SegmentFetcher::Fetch(Order order) {
       if (other->begin_ <= order.begin) return other;
       order.end = other->begin_;
     }
+    // Files that nobody has opened yet leave room for those that are being read.
+    const bool unopened = order.wanted_end == 0 && order.needed_end == 0;
     if (const uint64_t bytes = order.end - order.begin;
-        Reclaim(bytes) + bytes > options_.readahead_memory) {
+        Reclaim(bytes) + bytes > options_.readahead_memory / (unopened ? 2 : 1)) {
       if (order.needed_end == 0) return nullptr;
       order.end = std::min(order.end, order.needed_end);
     }

@@ -35,6 +35,7 @@ uint64_t RowsOf(const ns::ReadRequest& request, const ns::Reply& reply) {
                         [](const ns::BlockLocations& one) -> uint64_t { return one.blocks.size(); },
                         [](const ns::SnapshotDiff&) -> uint64_t { return kRowsOfSlice; },
                         [](const ns::OldEdeks&) -> uint64_t { return kRowsOfSlice; },
+                        [](const ns::NextFiles& next) -> uint64_t { return next.entries; },
                         [](const ns::EventPage& page) -> uint64_t { return page.events.size(); },
                         [](const ns::SnapshotList& list) -> uint64_t {
                           return list.roots.size() + list.snapshots.size();

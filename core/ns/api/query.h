@@ -236,6 +236,15 @@ struct FindExtent {
   static constexpr auto kInfo = QueryInfo(Scope::kCluster, AnsweredBy::kLeader, Audit::kNone);
 };
 
+// Lists the closed files of one stored block among the `limit` entries that follow a file in its
+// directory. The answer is empty unless that file has one block, too. Superuser only.
+struct ListNextFiles {
+  InodeId file_id = 0;
+  uint32_t limit = 0;
+
+  static constexpr auto kInfo = QueryInfo(Scope::kCluster, AnsweredBy::kLeader, Audit::kNone);
+};
+
 // Finds the nearest encryption zone at or above a path, which need not exist.
 struct GetZone {
   std::string path;
@@ -276,7 +285,7 @@ using QueryVariant =
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
                  FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
                  ListEvents, ListCaptures, FindCapture, FindExtent, GetZone, ListZones,
-                 ListOldEdeks, GetMigration>;
+                 ListOldEdeks, GetMigration, ListNextFiles>;
 using Query = LargeVariant<QueryVariant>;
 
 const QueryInfo& InfoOf(const Query& query);

@@ -360,6 +360,14 @@ struct BlockState {
   }
   friend bool operator==(const BlockState&, const BlockState&) = default;
 };
+
+struct NextFiles {
+  std::vector<BlockState> blocks;  // in the order of their files' names, with their policies
+  uint32_t entries = 0;            // that were read for this
+
+  static void Fields(auto& a, auto& self) { a(self.blocks, self.entries); }
+  friend bool operator==(const NextFiles&, const NextFiles&) = default;
+};
 struct BlockRecoveries {
   std::vector<BlockState> blocks;
   InodeId next = 0;  // 0: this is the last page
@@ -533,7 +541,8 @@ using ValueVariant =
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
                  TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
-                 SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks, EncodedMigration>;
+                 SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks, EncodedMigration,
+                 NextFiles>;
 using Value = LargeVariant<ValueVariant>;
 
 struct Reply {

@@ -191,6 +191,31 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListNextFiles& query) {
+  if (!call.caller.superuser)
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "listNextFiles"});
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, query.file_id));
+  NextFiles next;
+  if (file.ns == 0 || file.record.block_count != 1) return Answer(std::move(next));
+  const InodeId directory = file.parent->id;
+  const StoragePolicy policy = PolicyIn(file.parent);
+  const auto at = view.Scan(EntryKey(directory, file.name) + '\0', EndOf(EntriesOf(directory)));
+  for (; at->Valid() && next.entries < query.limit; at->Next(), ++next.entries) {
+    EntryRecord entry;
+    if (!DecodeRecord(at->value(), &entry)) return CorruptRow(at->key());
+    const FileRecord& one = entry.file;
+    if (entry.type != FileType::kFile || one.open || one.block_count != 1) continue;
+    if (!one.inline_blocks.front().object.exists()) continue;
+    next.blocks.push_back({.file_id = one.id,
+                           .ns = file.ns,
+                           .block = one.inline_blocks.front(),
+                           .policy = one.policy != StoragePolicy::kNone ? one.policy : policy});
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  return Answer(std::move(next));
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const FindCapture& query) {
   if (!call.caller.superuser)
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "findCapture"});

@@ -149,6 +149,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const FindExtent& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListNextFiles& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const GetZone& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const ListZones& query);

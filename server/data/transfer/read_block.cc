@@ -6,6 +6,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_reader.h"
+#include "core/data_node/pipeline/file_prefetcher.h"
 #include "core/digest/digest.h"
 #include "net/hdfs/rpc/block_access.h"
 #include "net/hdfs/transfer/answer.h"
@@ -258,6 +259,8 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
     const bool positioned = end < reader->bytes();
     const bool has_sought = request.offset > 0;
     reader->Expect(begin, end, /*certain=*/positioned, has_sought ? &sender : nullptr);
+    if (!positioned && !has_sought)
+      services.context().prefetcher->NoteRead(request.client_name, *reader);
   }
   JFS_RETURN_IF_ERROR(sender.Send(begin, end, services.counters));
   if (end < request.offset + length) return whole;

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "core/base/concat.h"
+#include "core/data_node/cache/cache_file.h"
 #include "core/ns/api/error_text.h"
 #include "sim/oracle/violation.h"
 
@@ -43,6 +44,17 @@ void Production::Put(FileClient* client, const std::string& path, const std::str
 
 std::shared_ptr<blocks::BlockManager> Production::Manager() const {
   return masters.ManagerOf(masters.AwaitLeader().id());
+}
+
+std::set<std::string> FindCaching(const Site& site, const std::string& bytes) {
+  std::set<std::string> ids;
+  for (const auto& [former_id, server] : site.servers) {
+    for (const auto& [name, file] : server->cache_disk().Files()) {
+      if (name.starts_with(blocks::CacheFile::kFolder) && file.find(bytes) != std::string::npos)
+        ids.insert(server->id());
+    }
+  }
+  return ids;
 }
 
 void Production::MakeSnapshottable(const std::string& directory) const {

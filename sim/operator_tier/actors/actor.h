@@ -36,6 +36,9 @@ struct Production {
   void DeleteSnapshots(const std::string& directory) const;
 };
 
+// Returns the ids of the data servers whose cache disks have these bytes.
+std::set<std::string> FindCaching(const Site& site, const std::string& bytes);
+
 // The user of one feature, with its oracle. It takes turns with the operator, so the cluster may
 // have gone back in time since its last turn. What it starts goes on during the procedures.
 class Actor {
@@ -94,6 +97,8 @@ std::unique_ptr<Actor> MakeRogueWriterActor();
 std::unique_ptr<Actor> MakeVolumeActor();
 // Multiplies long ACL names, and deletes large attributes, for the cost oracle of Deployment.
 std::unique_ptr<Actor> MakeBulkActor();
+// Reads a directory of cold files in order, and replaces some that are being prefetched.
+std::unique_ptr<Actor> MakeScanActor();
 
 }  // namespace jfs::sim
 

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "core/base/concat.h"
-#include "core/data_node/cache/cache_file.h"
 #include "sim/operator_tier/actors/actor.h"
 #include "sim/operator_tier/file_client.h"
 #include "sim/oracle/violation.h"
@@ -39,17 +38,6 @@ class LocalityActor final : public Actor {
   }
 
  private:
-  static std::set<std::string> FindCaching(const Site& site, const std::string& bytes) {
-    std::set<std::string> ids;
-    for (const auto& [former_id, server] : site.servers) {
-      for (const auto& [name, file] : server->cache_disk().Files()) {
-        if (name.starts_with(blocks::CacheFile::kFolder) && file.find(bytes) != std::string::npos)
-          ids.insert(server->id());
-      }
-    }
-    return ids;
-  }
-
   static void CheckLocations(const Production& cluster, const std::string& path,
                              const std::string& bytes, Micros began) {
     Sleep(kSecond);
