@@ -378,6 +378,7 @@ TEST(FormatsTest, Replies) {
   add("BlockFaults", kFaults);
   add("NewSnapshot", NewSnapshot{"/d/.snapshot/s"});
   add("Captures", Captures{{kCapture}, "next"});
+  add("NextFiles", NextFiles{{kBlockState}, 3});
   ExpectRecorded("replies.txt", samples);
 
   Reply reply;
