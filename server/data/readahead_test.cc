@@ -28,7 +28,7 @@ using storage::FakeS3;
 constexpr uint64_t kPacket = 256 << 10, kMiB = 1 << 20;
 
 // One server writes a block, and another one, which has no cache, reads it.
-class ReadaheadTest : public testing::Test, public blocks::SeekingClient {
+class ReadaheadTest : public testing::Test, public blocks::StreamingClient {
  protected:
   ReadaheadTest() {
     writer_.UseBucket(service_.endpoint(), FakeS3::credentials());
@@ -39,12 +39,14 @@ class ReadaheadTest : public testing::Test, public blocks::SeekingClient {
     known_ = {.file_id = block.file_id, .block = {block.id, 0, object.bytes, object}};
     path_ = "/bucket/dir/" + writer_.ObjectName(block.id, object.volume, object.stamp);
     writer_.Stop();
-    // A full window has 8 MiB, and a seeker's step 64 KiB.
+    // A full window has 8 MiB, and a client's step 64 KiB.
     node_.emplace(writer_.masters(), writer_.config().namespaces,
                   blocks::DataNodeOptions{.cache = {.readahead_bytes = 8 * kMiB}});
     EXPECT_EQ(node_->volumes().Refresh(), absl::OkStatus());
   }
 
+  uint64_t id() const override { return client_; }
+  bool has_sought() const override { return begin_ > 0; }
   void LimitBuffering() override {}
   bool AwaitHangUp(Duration) override { return satisfied_; }
 
@@ -58,6 +60,7 @@ class ReadaheadTest : public testing::Test, public blocks::SeekingClient {
     const Cost before{service_.Requests().size(), service_.RangeBytes()};
     BlockReader reader = BlockReader::OfStored(node_->context(), known_).value();
     const uint64_t end = positioned ? begin + bytes : data_.size(), packet = kPacket / 4;
+    begin_ = begin;
     reader.Expect(begin, end, positioned, this);
     for (uint64_t at = begin; at < end; at += packet) {
       satisfied_ = at >= begin + bytes;
@@ -85,6 +88,7 @@ class ReadaheadTest : public testing::Test, public blocks::SeekingClient {
   std::optional<LocalNode> node_;
   ns::BlockState known_;
   std::string path_;
+  uint64_t client_ = 1, begin_ = 0;
   bool satisfied_ = false;
 };
 
@@ -94,7 +98,7 @@ TEST_F(ReadaheadTest, AColumnChunkCostsLittleMoreThanItsBytes) {
   EXPECT_LT(first.bytes, kChunk * 3 / 2);
   const Cost second = Read(4 * kMiB, kChunk, /*positioned=*/false).value();
   EXPECT_LT(second.bytes, kChunk * 3 / 2);
-  EXPECT_LT(second.requests, first.requests / 2) << "it knows the length by now";
+  EXPECT_LT(second.requests, first.requests * 2 / 3) << "it knows the length by now";
   ASSERT_TRUE(Read(7 * kMiB, kChunk / 2, /*positioned=*/false).ok());
   EXPECT_LT(Read(9 * kMiB, kChunk / 2, /*positioned=*/false).value().bytes, kChunk * 3 / 4);
 }
@@ -103,6 +107,39 @@ TEST_F(ReadaheadTest, AScanAfterASeekGetsEachByteOnce) {
   const Cost cost = Read(kMiB, 11 * kMiB, /*positioned=*/false).value();
   EXPECT_LT(cost.bytes, 11 * kMiB + kPacket);
   EXPECT_LT(cost.requests, 50u);
+}
+
+TEST_F(ReadaheadTest, AClientsLastChunkStandsForTheFirstOneOfAnotherFile) {
+  constexpr uint64_t kChunk = 600 << 10;
+  const Cost first = Read(kMiB, kChunk, /*positioned=*/false).value();
+  ++known_.file_id;
+  const Cost second = Read(4 * kMiB, kChunk, /*positioned=*/false).value();
+  EXPECT_LT(second.requests, first.requests);
+  EXPECT_LT(second.bytes, kChunk * 3 / 2);
+  ++known_.file_id;
+  client_ = 2;
+  EXPECT_LT(Read(7 * kMiB, 1, /*positioned=*/false).value().bytes, kPacket);
+}
+
+TEST_F(ReadaheadTest, AClientThatScansBeginsItsNextFileWithAWindow) {
+  const auto bytes_for_a_packet = [this] {
+    ++known_.file_id;
+    const uint64_t before = service_.RangeBytes();
+    BlockReader reader = BlockReader::OfStored(node_->context(), known_).value();
+    reader.Expect(0, data_.size(), /*certain=*/false, this);
+    BlockReader::Piece piece;
+    EXPECT_EQ(reader.Read(0, kPacket, &piece), absl::OkStatus());
+    node_->context().fetcher->Settle(Object().key());
+    return service_.RangeBytes() - before;
+  };
+  ASSERT_TRUE(Read(0, data_.size(), /*positioned=*/false).ok());
+  EXPECT_GT(bytes_for_a_packet(), kMiB);
+  EXPECT_LT(bytes_for_a_packet(), 2 * kPacket) << "it has not read the last one to the end";
+}
+
+TEST_F(ReadaheadTest, AShortReadAfterAScanFetchesNoWholeWindow) {
+  ASSERT_TRUE(Read(kMiB, 11 * kMiB, /*positioned=*/false).ok());
+  EXPECT_LT(Read(kMiB, 1, /*positioned=*/false).value().bytes, kMiB + kPacket);
 }
 
 TEST_F(ReadaheadTest, FurtherRangesCostOneRequestEach) {

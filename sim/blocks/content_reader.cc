@@ -36,24 +36,31 @@ struct ReadPlan {
   bool certain = false, preloads = false, evicts = false;
 };
 
-class PatientClient final : public blocks::SeekingClient {
+class PatientClient final : public blocks::StreamingClient {
  public:
+  explicit PatientClient(bool has_sought) : has_sought_(has_sought) {}
+
+  uint64_t id() const override { return 1; }
+  bool has_sought() const override { return has_sought_; }
   void LimitBuffering() override {}
   bool AwaitHangUp(Duration timeout) override {
     Sleep(timeout);
     return false;
   }
+
+ private:
+  const bool has_sought_;
 };
 
 absl::StatusOr<std::string> ReadPieces(blocks::BlockReader* reader, uint64_t bytes,
                                        const ReadPlan& plan) {
   if (plan.evicts) (void)reader->Evict();
   if (plan.preloads) (void)reader->Preload(0, bytes);
-  static PatientClient client;
+  static PatientClient seeker(true), scanner(false);
   std::string data(bytes, '\0');
   for (const auto& [begin, end] :
        {std::pair(plan.seek, bytes), std::pair(uint64_t{0}, plan.seek)}) {
-    reader->Expect(begin, end, plan.certain, begin > 0 ? &client : nullptr);
+    reader->Expect(begin, end, plan.certain, begin > 0 ? &seeker : &scanner);
     for (uint64_t at = begin; at < end; at += plan.piece_bytes) {
       blocks::BlockReader::Piece piece;
       JFS_RETURN_IF_ERROR(reader->Read(at, std::min(end, at + plan.piece_bytes), &piece));

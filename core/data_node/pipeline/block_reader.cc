@@ -221,8 +221,8 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
 
 // ---- Parts ----
 
-void BlockReader::Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker) {
-  expected_ = {begin, end, certain, seeker};
+void BlockReader::Expect(uint64_t begin, uint64_t end, bool certain, StreamingClient* client) {
+  expected_ = {begin, end, certain, client};
   for (Part& part : parts_) part.readahead.reset();
 }
 
@@ -240,7 +240,7 @@ Readahead* BlockReader::ReadaheadOf(Part* part) {
     const uint64_t end = std::min(expected_.end, part->end);
     if (begin < end) {
       part->readahead->Expect(begin - part->start(), end - part->start(), expected_.certain,
-                              begin == expected_.begin ? expected_.seeker : nullptr);
+                              begin == expected_.begin ? expected_.client : nullptr);
     }
   }
   return part->readahead.get();

@@ -57,7 +57,7 @@ class BlockReader {
   ns::InodeId file_id() const { return file_id_; }
   ns::BlockId block() const { return block_; }
   // As Readahead::Expect.
-  void Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker = nullptr);
+  void Expect(uint64_t begin, uint64_t end, bool certain, StreamingClient* client = nullptr);
 
   // Returns the checksum of the first `bytes` bytes. For all of an object, that needs no request
   // to the store. REQUIRES: bytes <= bytes().
@@ -123,7 +123,7 @@ class BlockReader {
   struct Expected {
     uint64_t begin = 0, end = 0;
     bool certain = false;
-    SeekingClient* seeker = nullptr;
+    StreamingClient* client = nullptr;
   };
 
   static absl::StatusOr<BlockReader> OpenReplica(const Context& context, const BlockToken& token,

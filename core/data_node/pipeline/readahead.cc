@@ -8,14 +8,19 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/concat.h"
+#include "core/base/hash.h"
 #include "core/base/planted_bug.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::blocks {
 namespace {
 
-// A full window has so many segments. Smaller segments are not made unless the window is smaller.
-constexpr uint64_t kSegmentsInWindow = 8, kSmallSegmentsInWindow = 32;
+// A store limits the rate of each request, so a window has up to so many segments.
+constexpr uint64_t kSegmentsInWindow = 16;
+// This part of a full window is not worth splitting.
+constexpr uint64_t kSmallSegmentsInWindow = 32;
+// A client that scans begins each block with this part.
+constexpr uint64_t kFirstWindowsInWindow = 4;
 // One request fetches the checksums of so many windows.
 constexpr uint64_t kWindowsOfSums = 4;
 // The window of a stream is so many times what it has taken.
@@ -45,19 +50,27 @@ uint64_t Readahead::CachedUntil(uint64_t begin, uint64_t end) const {
   return cache_ == nullptr ? begin : cache_->CachedUntil(item_.key, begin, end);
 }
 
-void Readahead::Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker) {
+void Readahead::Expect(uint64_t begin, uint64_t end, bool certain, StreamingClient* client) {
   // A store takes no longer for a small segment than for a byte.
   certain_ = certain || end - begin <= options_.readahead_bytes / kSmallSegmentsInWindow;
   first_ = next_ = begin;
   wanted_end_ = end;
   limit_ = RoundUp(end);
   run_.reset();
-  if (!certain_ && seeker != nullptr) {
-    run_.emplace(context_, item_.file_id, begin, seeker);
+  scan_key_.reset();
+  if (!certain_ && client != nullptr && client->has_sought()) {
+    run_.emplace(context_, item_.file_id, begin, client);
     limit_ = begin;
     return;
   }
   if (!certain && begin == 0) window_ = context_.fetcher->TakeWindow(item_.file_id);
+  if (!certain_ && client != nullptr) {
+    // Who has read its last block to the end will probably do that again.
+    scan_key_ = HashCombine(client->id(), 1);
+    window_ = std::max(window_, std::min(context_.fetcher->FindRun(*scan_key_),
+                                         options_.readahead_bytes / kFirstWindowsInWindow));
+    context_.fetcher->NoteRun(*scan_key_, 0);
+  }
   if (!certain || cache_ == nullptr) return;
   // A client that reads one range after the other will find the next one in the cache.
   const uint64_t before = context_.fetcher->NoteRequest(stored_.extent.stamp, begin, end);
@@ -88,9 +101,9 @@ void Readahead::Grow(uint64_t at) {
 }
 
 SegmentFetcher::Order Readahead::OrderAt(uint64_t at) const {
+  const uint64_t small = options_.readahead_bytes / kSmallSegmentsInWindow;
   const uint64_t bytes =
-      std::max(window_ / kSegmentsInWindow,
-               std::min(window_, options_.readahead_bytes / kSmallSegmentsInWindow));
+      window_ <= small ? window_ : std::max(window_ / kSegmentsInWindow, small / 2);
   return {.stored = stored_,
           .item = item_,
           .cache = cache_,
@@ -180,8 +193,10 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
     at += bytes;
   }
   while (!segments_.empty() && segments_.front()->end() <= end) segments_.pop_front();
-  if (end == stored_.extent.bytes() && !certain_)
+  if (end == stored_.extent.bytes() && !certain_) {
     context_.fetcher->LeaveWindow(item_.file_id, window_);
+    if (scan_key_.has_value()) context_.fetcher->NoteRun(*scan_key_, window_);
+  }
   return absl::OkStatus();
 }
 

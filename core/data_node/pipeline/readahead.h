@@ -33,8 +33,8 @@ class Readahead {
 
   // Says that the client has asked for [begin, end). Unless that is `certain`, it may leave at any
   // time: a stream asks for the rest of the block. Without this call, nothing is read ahead.
-  // `seeker` is null unless the stream begins with a seek, and must be there in each Read.
-  void Expect(uint64_t begin, uint64_t end, bool certain, SeekingClient* seeker = nullptr);
+  // `client` may be null, and must otherwise be there in each Read.
+  void Expect(uint64_t begin, uint64_t end, bool certain, StreamingClient* client = nullptr);
   // Requests the first `bytes` of what is expected, while the client still reads an earlier extent.
   void Prefetch(uint64_t bytes);
   // Returns how far ahead of a client that has `taken` so many bytes that is worth doing.
@@ -67,8 +67,9 @@ class Readahead {
   uint64_t wanted_end_ = 0;
   uint64_t limit_ = 0;  // nothing after it is read ahead
   bool certain_ = false;
-  std::optional<SeekRun> run_;  // decides on limit_ after a seek
-  Duration last_wait_ = 0;      // for the store
+  std::optional<uint64_t> scan_key_;  // under which its client leaves the window for another block
+  std::optional<SeekRun> run_;        // decides on limit_ after a seek
+  Duration last_wait_ = 0;            // for the store
   uint64_t window_ = 0;
   uint64_t mark_ = 0;     // for SegmentFetcher::CountReaders
   uint64_t next_ = 0;     // the end of the last read

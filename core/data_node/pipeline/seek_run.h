@@ -10,10 +10,13 @@
 
 namespace jfs::blocks {
 
-// The client of a stream that has begun with a seek.
-class SeekingClient {
+// The client of a stream, which has asked for the rest of a block.
+class StreamingClient {
  public:
-  virtual ~SeekingClient() = default;
+  virtual ~StreamingClient() = default;
+  // Returns a hash of its name.
+  virtual uint64_t id() const = 0;
+  virtual bool has_sought() const = 0;
   // Its reader has missed the cache. From now on, what it has been sent should be what it has read.
   virtual void LimitBuffering() = 0;
   // Waits for it to close the connection, and returns whether it has.
@@ -23,16 +26,16 @@ class SeekingClient {
 // Estimates how far a stream will read after a seek.
 //
 // It usually wants one column chunk, whose length it does not tell: it asks for the rest of the
-// block, and hangs up at its next seek. It gets as much as the last such run in its file took.
-// Beyond that it gets small steps, each only if it is still there after the last one, until it has
-// proved to be a scan.
+// block, and hangs up at its next seek. It gets as much as the last such run in its file took, or
+// else its own last one in any file. Beyond that it gets small steps, each only if it is still
+// there after the last one, until it has proved to be a scan.
 //
 // For one thread. Offsets are within one object. The error Unavailable says that the client has
 // left.
 class SeekRun {
  public:
   // The stream begins at offset `first`. The context and the client must be there in each call.
-  SeekRun(const Context& context, ns::InodeId file_id, uint64_t first, SeekingClient* client)
+  SeekRun(const Context& context, ns::InodeId file_id, uint64_t first, StreamingClient* client)
       : context_(context), file_id_(file_id), first_(first), client_(client) {}
 
   // Notes that the client has been sent all bytes before `at`, of those up to `limit`.
@@ -45,11 +48,13 @@ class SeekRun {
 
  private:
   absl::Status CheckClient(Duration grace);
+  // Returns the length that earlier runs suggest, or 0.
+  uint64_t Guess() const;
 
   const Context& context_;
   const ns::InodeId file_id_;
   const uint64_t first_;
-  SeekingClient* const client_;
+  StreamingClient* const client_;
   uint64_t scan_from_ = 0;   // bytes of the run; 0 before its first miss
   uint64_t next_check_ = 0;  // an offset at which to look whether the client has left
   uint64_t noted_ = 0;       // bytes of the run, as the next seek in this file will find them

@@ -15,8 +15,8 @@ namespace {
 constexpr Duration kSegmentIdleTime = kSecond;
 // Each segment takes threads, so a small one counts as this part of the memory.
 constexpr uint64_t kMostSegments = 256;
-// A query processes one row group before it seeks to the next.
-constexpr Duration kRunLifetime = 60 * kSecond;
+// An executor runs several tasks before it comes back to the same server.
+constexpr Duration kRunLifetime = 600 * kSecond;
 constexpr Duration kMemoryPoll = 20 * kMillisecond;
 
 }  // namespace
@@ -154,19 +154,19 @@ void SegmentFetcher::LeaveWindow(ns::InodeId file_id, uint64_t bytes) {
 uint64_t SegmentFetcher::TakeWindow(ns::InodeId file_id) {
   const MonitorLock lock(*monitor_);
   Window& window = windows_[file_id % windows_.size()];
-  const bool fresh = window.file_id == file_id && env_->Now() <= window.left + kSegmentIdleTime;
+  const bool fresh = window.key == file_id && env_->Now() <= window.left + kSegmentIdleTime;
   return fresh ? std::exchange(window.bytes, 0) : 0;
 }
 
-void SegmentFetcher::NoteRun(ns::InodeId file_id, uint64_t bytes) {
+void SegmentFetcher::NoteRun(uint64_t key, uint64_t bytes) {
   const MonitorLock lock(*monitor_);
-  runs_[file_id % runs_.size()] = {file_id, bytes, env_->Now()};
+  runs_[key % runs_.size()] = {key, bytes, env_->Now()};
 }
 
-uint64_t SegmentFetcher::FindRun(ns::InodeId file_id) {
+uint64_t SegmentFetcher::FindRun(uint64_t key) {
   const MonitorLock lock(*monitor_);
-  const Window& run = runs_[file_id % runs_.size()];
-  return run.file_id == file_id && env_->Now() <= run.left + kRunLifetime ? run.bytes : 0;
+  const Window& run = runs_[key % runs_.size()];
+  return run.key == key && env_->Now() <= run.left + kRunLifetime ? run.bytes : 0;
 }
 
 }  // namespace jfs::blocks

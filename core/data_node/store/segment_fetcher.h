@@ -86,14 +86,14 @@ class SegmentFetcher {
   void LeaveWindow(ns::InodeId file_id, uint64_t bytes);
   uint64_t TakeWindow(ns::InodeId file_id);
 
-  // How many bytes a stream has taken since its seek. FindRun returns the latest figure for a file,
-  // or 0.
-  void NoteRun(ns::InodeId file_id, uint64_t bytes);
-  uint64_t FindRun(ns::InodeId file_id);
+  // How many bytes a stream has taken since its seek, or had in its window. FindRun returns the
+  // latest figure for a key, which stands for a file or a client, or 0.
+  void NoteRun(uint64_t key, uint64_t bytes);
+  uint64_t FindRun(uint64_t key);
 
  private:
   struct Window {
-    ns::InodeId file_id = 0;
+    uint64_t key = 0;
     uint64_t bytes = 0;
     Micros left;
   };
@@ -114,7 +114,7 @@ class SegmentFetcher {
   std::map<uint64_t, uint64_t> readers_;          // by the second in which they have last asked
   std::array<Streak, 256> streaks_ = {};          // by the remainders of their stamps
   std::array<Window, 256> windows_ = {};          // by the remainders of their files
-  std::array<Window, 256> runs_ = {};             // likewise
+  std::array<Window, 1024> runs_ = {};            // by the remainders of their keys
 };
 
 }  // namespace jfs::blocks

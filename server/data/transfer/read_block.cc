@@ -4,6 +4,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
+#include "core/base/hash.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_reader.h"
 #include "core/data_node/pipeline/file_prefetcher.h"
@@ -40,10 +41,16 @@ std::string NameOf(const transfer::Block& block) {
 }
 
 // Sends the packets of one read.
-class BlockSender final : public blocks::SeekingClient {
+class BlockSender final : public blocks::StreamingClient {
  public:
-  BlockSender(const SumFormat& format, uint64_t packet_bytes, BlockReader* reader, Stream* stream)
-      : format_(format), packet_bytes_(packet_bytes), reader_(reader), stream_(stream) {}
+  BlockSender(const transfer::ReadBlock& request, const SumFormat& format, uint64_t packet_bytes,
+              BlockReader* reader, Stream* stream)
+      : client_(Hash64(request.client_name)),
+        has_sought_(request.offset > 0),
+        format_(format),
+        packet_bytes_(packet_bytes),
+        reader_(reader),
+        stream_(stream) {}
   // The connection may serve other reads.
   ~BlockSender() override {
     if (limited_) stream_->LimitUnsent(0);
@@ -75,6 +82,9 @@ class BlockSender final : public blocks::SeekingClient {
     transfer::AppendPacketHeader(header_, &unsent_);
     return stream_->Send({unsent_});
   }
+
+  uint64_t id() const override { return client_; }
+  bool has_sought() const override { return has_sought_; }
 
   void LimitBuffering() override {
     limited_ = true;
@@ -145,6 +155,8 @@ class BlockSender final : public blocks::SeekingClient {
            got == sums_.size();
   }
 
+  const uint64_t client_;
+  const bool has_sought_;
   const SumFormat format_;
   const uint64_t packet_bytes_;
   BlockReader* const reader_;
@@ -253,13 +265,12 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
   const SumFormat format =
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
-  BlockSender sender(format, packet_bytes, &*reader, stream);
+  BlockSender sender(request, format, packet_bytes, &*reader, stream);
   if (length > 0) {
     // A stream asks for the rest of the block, however little it will read.
     const bool positioned = end < reader->bytes();
-    const bool has_sought = request.offset > 0;
-    reader->Expect(begin, end, /*certain=*/positioned, has_sought ? &sender : nullptr);
-    if (!positioned && !has_sought)
+    reader->Expect(begin, end, /*certain=*/positioned, &sender);
+    if (!positioned && !sender.has_sought())
       services.context().prefetcher->NoteRead(request.client_name, *reader);
   }
   JFS_RETURN_IF_ERROR(sender.Send(begin, end, services.counters));
