@@ -84,11 +84,13 @@ Ledger::NextCall BucketLedger::Call(Stage stage, ObjectRequest request) {
 }
 
 Ledger::NextCall BucketLedger::Read() {
+  search_failure_.reset();
   return Call(Stage::kList, ListObjects(kSlotFolder, "", 1));
 }
 
 Ledger::Step BucketLedger::Find(const Fence& fence, const RecoveryTarget& target) {
   searched_ = *ReadableCopy(fence);
+  target_ = target;
   if (!target.position.has_value() && !target.time.has_value()) return Result{.fence = searched_};
   if (fence.slot.floor.position == 0) {
     return Result{Result::Kind::kBroken,
@@ -106,7 +108,13 @@ Ledger::NextCall BucketLedger::Write(const FenceChange& change) {
 }
 
 Ledger::Step BucketLedger::Continue(Micros now, const StoreOutcome& outcome) {
-  const auto& object = std::get<ObjectOutcome>(outcome);
+  const bool rereads = search_failure_.has_value();
+  Step step = Dispatch(now, std::get<ObjectOutcome>(outcome));
+  const auto* const result = std::get_if<Result>(&step);
+  return rereads && result != nullptr ? AfterFailedSearch(*result) : step;
+}
+
+Ledger::Step BucketLedger::Dispatch(Micros now, const ObjectOutcome& object) {
   switch (stage_) {
     case Stage::kList:
     case Stage::kVerify:
@@ -176,6 +184,12 @@ Ledger::Step BucketLedger::OnSoundRead(const ObjectOutcome& outcome) {
 
 Ledger::Step BucketLedger::OnSearched(const ObjectOutcome& outcome) {
   const absl::StatusOr<std::optional<CopyEnd>> state = search_->Take(outcome);
+  const bool lacks_slot = absl::IsNotFound(state.status()) || absl::IsDataLoss(state.status());
+  if (lacks_slot && searched_.state == FenceState::kOpen) {
+    NextCall read = Read();
+    search_failure_ = MessageOf(state.status());
+    return read;
+  }
   if (!state.ok()) {
     return Result{
         absl::IsUnavailable(state.status()) ? Result::Kind::kFailed : Result::Kind::kBroken,
@@ -184,6 +198,17 @@ Ledger::Step BucketLedger::OnSearched(const ObjectOutcome& outcome) {
   if (!state->has_value()) return Call(Stage::kFind, search_->Next());
   GoBackTo(**state, &searched_);
   return Result{.fence = searched_};
+}
+
+// A living cluster may have collected the slot since the search has begun.
+Ledger::Step BucketLedger::AfterFailedSearch(const Result& read) {
+  std::string failure = std::exchange(search_failure_, std::nullopt).value_or("");
+  if (read.kind == Result::Kind::kFailed) return read;
+  const bool floor_moved = read.fence.has_value() && ReadableCopy(*read.fence).has_value() &&
+                           read.fence->slot.mirror == searched_.slot.mirror &&
+                           read.fence->slot.floor.revision > searched_.slot.floor.revision;
+  if (floor_moved) return Find(*read.fence, target_);
+  return Result{Result::Kind::kBroken, std::move(failure)};
 }
 
 Ledger::Step BucketLedger::OnCreated(Micros now, const ObjectOutcome& outcome) {

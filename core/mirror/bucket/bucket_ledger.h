@@ -34,10 +34,12 @@ class BucketLedger final : public Ledger {
   enum class Stage : uint8_t { kList, kReadNewest, kReadSound, kFind, kCreate, kVerify };
 
   NextCall Call(Stage stage, ObjectRequest request);
+  Step Dispatch(Micros now, const ObjectOutcome& object);
   Step OnListed(Micros now, const ObjectOutcome& outcome);
   Step OnNewestRead(const ObjectOutcome& outcome);
   Step OnSoundRead(const ObjectOutcome& outcome);
   Step OnSearched(const ObjectOutcome& outcome);
+  Step AfterFailedSearch(const Result& read);
   Step OnCreated(Micros now, const ObjectOutcome& outcome);
 
   const ots::CallOptions options_;
@@ -49,7 +51,9 @@ class BucketLedger final : public Ledger {
   Micros succeeded_at_;
   std::string corruption_;  // of the newest slot
   Fence searched_;
+  RecoveryTarget target_;
   std::optional<TargetSearch> search_;
+  std::optional<std::string> search_failure_;  // while the newest slot is read again
 };
 
 }  // namespace jfs::mirror
