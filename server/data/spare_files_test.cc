@@ -67,6 +67,17 @@ TEST_F(SpareFilesTest, AFileNeverServesOneBlockTwice) {
   EXPECT_EQ(CountSpares(), 1u);
 }
 
+TEST_F(SpareFilesTest, TheNameOfOneThatAScanHasRemovedIsNotUsedAgain) {
+  Write(1, 700);
+  Store(1);
+  ASSERT_TRUE(blocks::ReplicaFiles::List(disk_.get()).ok());
+  Write(1, 700);
+  Store(1);
+  Write(2, 700);
+  blocks_ = blocks::ReplicaMap::Open(&env_, {disk_.get()}, 0).value();
+  EXPECT_EQ(blocks_->Look(2).value().value_or(blocks::Replica()).block.bytes, 700u);
+}
+
 TEST_F(SpareFilesTest, FewAreKeptAndNoneAfterTheEnd) {
   for (ns::BlockId id = 1; id <= 50; ++id) Write(id, 1);
   for (ns::BlockId id = 1; id <= 50; ++id) Store(id);

@@ -463,7 +463,7 @@ LocalFile ReplicaFiles::file() const {
 absl::Status ReplicaFiles::Retire(SpareFiles* spares) {
   // A power cut must not bring back a name that is durable with the contents of another block.
   if (!created_ || names_are_durable_ || distrusted_) return Remove(disk_, id_);
-  const std::string name = FileName(id_, kSpareSuffix);
+  const std::string name = FileName(spares->TakeNumber(), kSpareSuffix);
   if (!disk_->Rename(FileName(id_, kSumsSuffix), name, Disk::Mode::kNew).ok()) {
     return Remove(disk_, id_);
   }

@@ -7,6 +7,11 @@
 
 namespace jfs::blocks {
 
+uint64_t SpareFiles::TakeNumber() {
+  const MonitorLock lock(*monitor_);
+  return ++last_number_;
+}
+
 void SpareFiles::Put(Spare spare) {
   const MonitorLock lock(*monitor_);
   spares_.push_back(std::move(spare));

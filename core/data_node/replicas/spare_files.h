@@ -26,6 +26,9 @@ class SpareFiles {
 
   explicit SpareFiles(Env* env) : monitor_(env->NewMonitor()) {}
 
+  // Returns a number for the name of a new one. A scan of its disk removes the file but not the
+  // descriptor, so with a name that is used again, a replica could write to a file that has none.
+  uint64_t TakeNumber();
   // Keeps the file. If there are many, removes the oldest one.
   void Put(Spare spare);
   // Returns a file that has only served blocks with smaller ids. So after a power cut, its old
@@ -36,6 +39,7 @@ class SpareFiles {
 
  private:
   const std::unique_ptr<Monitor> monitor_;
+  uint64_t last_number_ = 0;
   std::vector<Spare> spares_;  // oldest first
 };
 
