@@ -79,7 +79,8 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
     JFS_RETURN_IF_FAILED(result);
     return Failure{.message = Concat(
                        "no data server has claimed", unowned,
-                       " yet, and the claim lapses in a few seconds. See nameraft status, and try "
+                       " yet, and that claim lapses in a few seconds. Any other store stays "
+                       "claimed. See nameraft status, and try "
                        "again. The claim needs room in the store, and with namespace.mirror.wait a "
                        "mirror that advances")};
   }
