@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
+#include "core/base/hash.h"
 #include "net/hdfs/client/byte_source.h"
 #include "net/hdfs/client/file_checksum.h"
 #include "net/hdfs/client/file_reader.h"
@@ -91,6 +92,9 @@ OperationResult SendFile(const Call& call) {
     return unavailable ? FailVisibly(call, why) : why;
   }
   client::FileReader& reader = **opened;
+  // Each request has a name of its own, so the directory stands for the client that scans it.
+  const std::string_view path = call.request.path;
+  reader.set_client_name(Concat("webhdfs_", Hash64(path.substr(0, path.rfind('/')))));
   if (const std::string id = call.request.text(kFileIdParameter); !id.empty()) {
     JFS_ASSIGN_OR_FAIL(const auto status, call.fs->GetFileInfo(call.request.path));
     if (!status.has_value() || Concat(status->fileid()) != id)

@@ -182,7 +182,7 @@ absl::Status FileReader::BeginAt(const LocatedBlock& block, const DataServerInfo
   server_ = server.id().datanodeuuid();
   server_address_ = DataAddressOf(server).ToString();
   const transfer::ReadBlock request = {.block = BlockOf(block.b()),
-                                       .client_name = fs_->client_name(),
+                                       .client_name = client_name_,
                                        .token = block.blocktoken().identifier(),
                                        .password = block.blocktoken().password(),
                                        .offset = offset_ - block.offset(),

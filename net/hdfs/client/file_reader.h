@@ -28,13 +28,17 @@ class FileReader : public ByteSource {
   Result<std::string_view> Next() override;
   bool GoTo(uint64_t offset) override;
 
+  // Data servers read ahead by what a client of this name has read before. By default, it is the
+  // holder of the file system's leases.
+  void set_client_name(std::string name) { client_name_ = std::move(name); }
+
   // The length at the time of Open. For an open file, that is what its writer has flushed.
   uint64_t length() const { return length_; }
   uint64_t offset() const { return offset_; }
 
  private:
   FileReader(FileSystem* fs, std::string path, bool verify)
-      : fs_(fs), path_(std::move(path)), verify_(verify) {}
+      : fs_(fs), path_(std::move(path)), verify_(verify), client_name_(fs->client_name()) {}
   Result<void> FindBlocks();
   Result<void> FindLength();
   // Returns where a block ends in the file.
@@ -52,6 +56,7 @@ class FileReader : public ByteSource {
   FileSystem* const fs_;
   const std::string path_;
   const bool verify_;
+  std::string client_name_;
   uint64_t length_ = 0, offset_ = 0;
   uint64_t first_block_ = 0;      // its id; 0: not known
   uint64_t reported_block_ = 0;   // the last one that had wrong checksums
