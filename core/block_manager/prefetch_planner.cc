@@ -15,7 +15,6 @@ constexpr size_t kScansPerClient = 8;
 constexpr uint64_t kFilesOfScan = 3;
 // Its window has so many times the files that it has read, within Knob::kPrefetchedFiles.
 constexpr uint64_t kWindowGrowth = 3;
-constexpr uint64_t kPrefetchWindowBytes = 32 << 20;
 // The server asks again when this part of the window has been read.
 constexpr size_t kCallsPerWindow = 4;
 // Then a scan begins again at another server, or one cache would get all of a large directory.
@@ -25,7 +24,8 @@ constexpr uint64_t kFilesPerServer = 4096;
 // fetched twice. One with many threads has some such files at the start of each scan.
 constexpr uint32_t kMostStrays = 32;
 constexpr uint64_t kFilesThatExcuseStrays = 64;
-constexpr Duration kPrefetchPause = 60 * kSecond;
+// The first pause is short, because the clients of a server that has died stray too.
+constexpr Duration kLeastPrefetchPause = kSecond, kMostPrefetchPause = 300 * kSecond;
 
 constexpr Duration kAssignmentLifetime = 6 * kSecond;  // a few heartbeats
 constexpr size_t kMostAssignments = 100'000;
@@ -59,8 +59,9 @@ void PrefetchPlanner::Expire(Micros now) {
 bool PrefetchPlanner::Follows(const PlanPrefetch& call, Client* client, Micros now) const {
   const std::string* const server = FindServer(call.block, now);
   if (server == nullptr || *server == call.server) return now >= client->paused_until;
-  if (++client->strays >= kMostStrays)
-    *client = {.scans = {}, .paused_until = now + kPrefetchPause};
+  if (++client->strays < kMostStrays) return false;
+  const Duration pause = std::clamp(4 * client->pause, kLeastPrefetchPause, kMostPrefetchPause);
+  *client = {.scans = {}, .pause = pause, .paused_until = now + pause};
   return false;
 }
 
@@ -71,12 +72,15 @@ Prefetch PrefetchPlanner::Plan(const PlanPrefetch& call, std::vector<ns::BlockSt
   Client& client = clients_[call.client % kClientSlots];
   std::erase_if(client.scans, [&](const Scan& scan) { return scan.expected == call.file_id; });
   if (!Follows(call, &client, now) || files > kFilesPerServer) return {};
-  if (files >= kFilesThatExcuseStrays) client.strays = 0;
+  if (files >= kFilesThatExcuseStrays) {
+    client.strays = 0;
+    client.pause = 0;
+  }
 
   uint64_t bytes = 0;
   std::erase_if(next, [&](const ns::BlockState& file) {
     if (file.policy == ns::StoragePolicy::kCold || !IsPrefetched(file.block.object)) return true;
-    return (bytes += file.block.object.bytes) > kPrefetchWindowBytes;
+    return (bytes += file.block.object.bytes) > call.window_bytes;
   });
   Prefetch prefetch;
   bool expects = false;

@@ -39,6 +39,7 @@ class PrefetchPlanner {
   struct Client {
     std::deque<Scan> scans;  // the oldest first
     uint32_t strays = 0;     // prefetched files that it has read at another server
+    Duration pause = 0;      // the last one
     Micros paused_until;
   };
   struct Assignment {

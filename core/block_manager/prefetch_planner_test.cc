@@ -23,7 +23,7 @@ class PrefetchPlannerTest : public testing::Test {
     const bool missed = fetched_.emplace(file, server).second;
     misses_ += missed ? 1 : 0;
     if (triggers_.erase({file, server}) == 0 && !missed) return;
-    const PlanPrefetch call{file, file, server, client};
+    const PlanPrefetch call{file, file, server, client, 32 << 20};
     std::vector<ns::BlockState> next;
     for (uint64_t id = file + 1; id <= std::min(kFiles, file + planner_.CountEntriesFor(call));
          ++id)
@@ -99,7 +99,7 @@ TEST_F(PrefetchPlannerTest, StopsForAClientThatReadsElsewhere) {
   Scan(1, 1000);
   EXPECT_LT(fetched_.size(), 1100u);
   follows_ = true;
-  now_ = now_ + 61 * kSecond;
+  now_ = now_ + 7 * kSecond;
   misses_ = 0;
   Scan(2001, 2100);
   EXPECT_EQ(misses_, 3u);

@@ -78,7 +78,7 @@ void CallFields(Archive& a, T& call) {
   } else if constexpr (kIs<T, FindLiveWriters>) {
     a(call.period);
   } else if constexpr (kIs<T, PlanPrefetch>) {
-    a(call.server, call.client);
+    a(call.server, call.client, call.window_bytes);
   } else if constexpr (kIs<T, ns::DiscardObject>) {
     a(call.block, call.object);
   }

@@ -102,7 +102,8 @@ struct PlanPrefetch {
   ns::InodeId file_id = 0;
   ns::BlockId block = 0;
   std::string server;
-  uint64_t client = 0;  // a hash of its name
+  uint64_t client = 0;        // a hash of its name
+  uint64_t window_bytes = 0;  // the most that the server's cache should get ahead of it
 };
 
 struct Prefetch {

@@ -60,8 +60,9 @@ TEST(MasterProtocolTest, CallsArriveWithAllTheirFields) {
                 [](auto& c) { return std::tie(c.file_id, c.block, c.stamp); });
   ExpectArrives(FindLiveWriters{1, 2, 3}, "findLiveWriters",
                 [](auto& c) { return std::tie(c.file_id, c.block, c.period); });
-  ExpectArrives(PlanPrefetch{1, 2, "a", 3}, "planPrefetch",
-                [](auto& c) { return std::tie(c.file_id, c.block, c.server, c.client); });
+  ExpectArrives(PlanPrefetch{1, 2, "a", 3, 4}, "planPrefetch", [](auto& c) {
+    return std::tie(c.file_id, c.block, c.server, c.client, c.window_bytes);
+  });
   ExpectArrives(ns::ListBlockFaults{1, 2}, "listFaultyBlocks",
                 [](auto& c) { return std::tie(c.after, c.limit); });
 }

@@ -640,7 +640,7 @@ TEST(FormatsTest, CallsOfDataServers) {
       StoreCapture{7, 3, 1009, kPlain},
       FindExtent{16400, 7, 1005},
       blocks::FindLiveWriters{16400, 7, 100},
-      blocks::PlanPrefetch{16400, 7, "a", kLarge}};
+      blocks::PlanPrefetch{16400, 7, "a", kLarge, 1000}};
   ASSERT_EQ(calls.size(), std::variant_size_v<MasterRequest::Call>);
   Samples samples;
   for (const MasterRequest::Call& call : calls) {

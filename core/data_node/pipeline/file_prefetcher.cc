@@ -1,5 +1,7 @@
 #include "core/data_node/pipeline/file_prefetcher.h"
 
+#include <algorithm>
+
 #include "core/base/hash.h"
 
 namespace jfs::blocks {
@@ -8,6 +10,8 @@ namespace {
 constexpr uint64_t kUnreadSlots = 16'381;
 // Each has a thread, which waits for long if no master answers.
 constexpr size_t kMostPlanCalls = 8;
+// An eviction can take all files that have not been read yet.
+constexpr uint64_t kWindowsInCache = 16;
 // Masters of an older release refuse the call.
 constexpr Duration kPauseAfterError = 5 * kSecond;
 
@@ -37,7 +41,12 @@ bool FilePrefetcher::BeginCall(bool missed, PlanPrefetch* call) {
   return true;
 }
 
-void FilePrefetcher::Run(const PlanPrefetch& call) {
+void FilePrefetcher::Run(PlanPrefetch call) {
+  for (const std::unique_ptr<CacheDisk>& disk : context_.cache->disks()) {
+    const CacheDisk::Status status = disk->status();
+    if (status.problem.ok()) call.window_bytes += status.limit / kWindowsInCache;
+  }
+  call.window_bytes = std::min(call.window_bytes, context_.options.cache.readahead_bytes);
   const absl::StatusOr<Prefetch> prefetch = context_.masters->Ask<Prefetch>(call);
   {
     const MonitorLock lock(*monitor_);

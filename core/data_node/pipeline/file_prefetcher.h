@@ -33,7 +33,7 @@ class FilePrefetcher {
 
   // Returns whether the leader is to be asked, and counts that call.
   bool BeginCall(bool missed, PlanPrefetch* call);
-  void Run(const PlanPrefetch& call);
+  void Run(PlanPrefetch call);
 
   const Context& context_;
   const std::string& server_;

@@ -17,6 +17,7 @@ constexpr Duration kSegmentIdleTime = kSecond;
 constexpr uint64_t kMostSegments = 256;
 // An executor runs several tasks before it comes back to the same server.
 constexpr Duration kRunLifetime = 600 * kSecond;
+constexpr Duration kLongestPrefetch = kSecond;
 constexpr Duration kMemoryPoll = 20 * kMillisecond;
 
 }  // namespace
@@ -81,7 +82,13 @@ std::shared_ptr<const Segment> SegmentFetcher::Fetch(Order order) {
     // Readers give segments back without a word.
     while (order.needed_end != 0 && Reclaim(0) > 2 * options_.readahead_memory)
       monitor_->WaitUntil(env_->Now() + kMemoryPoll);
+    const bool unopened = order.wanted_end == 0 && order.needed_end == 0;
     for (const std::shared_ptr<Segment>& other : segments_) {
+      // A request that hangs or backs off must delay no reader, nor get company.
+      if (env_->Now() > other->overdue_ && !other->arrived()) {
+        if (unopened) return nullptr;
+        continue;
+      }
       if (other->key_ != order.item.key || other->end_ <= order.begin || other->begin_ >= order.end)
         continue;
       const MonitorLock other_lock(*other->monitor_);
@@ -90,7 +97,6 @@ std::shared_ptr<const Segment> SegmentFetcher::Fetch(Order order) {
       order.end = other->begin_;
     }
     // Files that nobody has opened yet leave room for those that are being read.
-    const bool unopened = order.wanted_end == 0 && order.needed_end == 0;
     if (const uint64_t bytes = order.end - order.begin;
         Reclaim(bytes) + bytes > options_.readahead_memory / (unopened ? 2 : 1)) {
       if (order.needed_end == 0) return nullptr;
@@ -98,6 +104,7 @@ std::shared_ptr<const Segment> SegmentFetcher::Fetch(Order order) {
     }
     segment = segments_.emplace_back(
         std::make_shared<Segment>(env_, order.item.key, order.begin, order.end));
+    if (unopened) segment->overdue_ = env_->Now() + kLongestPrefetch;
   }
   tasks_->Run([this, order, segment] { Run(order, segment.get()); });
   return segment;

@@ -36,6 +36,7 @@ class Segment {
 
   const CacheKey key_;
   const uint64_t begin_, end_;
+  Micros overdue_ = kNever;  // for a file that nobody has opened; set before it is shared
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   Stage stage_ = Stage::kRequested;
   Micros settled_;
