@@ -520,6 +520,7 @@ void MirrorCoordinator::KeepReserve(const Context& context, const mirror::Upload
       .now = context.now,
       .retention =
           std::max(config_.upload_limits.bucket.retention, AgreedRetention(*context.state)),
+      .object_backlog_bytes = context.state->object_backlog_bytes(),
       .has_fence = status.phase == mirror::UploadPhase::kRunning};
   for (const auto& one : context.state->namespaces())
     situation.files += context.state->totals(one.id).files;

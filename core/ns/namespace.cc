@@ -433,6 +433,13 @@ Namespace::FaultCounts Namespace::block_faults() const {
   return {faults.missing(), faults.corrupt(), faults.incomplete()};
 }
 
+const PendingObjects& Namespace::pending_objects() const { return impl_->state().pending_objects; }
+
+// Each is uploaded, and the journal has the former value of a removed row.
+uint64_t Namespace::object_backlog_bytes() const {
+  return 2 * pending_objects().bytes() + impl_->state().outbox.object_bytes();
+}
+
 bool Namespace::has_namespaces() const { return !impl_->state().namespaces.empty(); }
 
 std::optional<NamespaceId> Namespace::FindNamespace(std::string_view name) const {

@@ -20,6 +20,7 @@
 #include "core/ns/rows/authority_record.h"
 #include "core/ns/rows/mirror_record.h"    // part of what callers get
 #include "core/ns/rows/recovery_record.h"  // part of what callers get
+#include "core/ns/tables/pending_objects.h"
 #include "core/ns/tree/subtree_check.h"
 
 namespace jfs::ns {
@@ -106,6 +107,10 @@ class Namespace {
   };
   // Returns how many blocks have a BlockFault, in constant time.
   FaultCounts block_faults() const;
+  const PendingObjects& pending_objects() const;
+  // Returns how much the pending objects, and those in the outbox, have yet to write to the block
+  // store and the mirror.
+  uint64_t object_backlog_bytes() const;
   // Returns the namespace that has this name, or had it before it was renamed.
   std::optional<NamespaceId> FindNamespace(std::string_view name) const;
   // Returns the present name of the namespace that had this name. Returns nothing if a namespace

@@ -106,6 +106,7 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::SetSettings&) { return Unseen(/*mutation=*/true); }
   ns::Value operator()(const ns::Reinstate&) { return Unseen(/*mutation=*/true); }
   ns::Value operator()(const ns::DiscardObject&) { return Unseen(/*mutation=*/true); }
+  ns::Value operator()(const ns::ConfirmUploads&) { return Unseen(/*mutation=*/true); }
   ns::Value Unseen(bool mutation);
 
   // snapshot_calls.cc

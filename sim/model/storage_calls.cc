@@ -173,6 +173,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
   Update(names, file);
   // From the ninth block on, core/ns writes a row even if the report is a repetition.
   if (file.blocks.size() > 8) changed_ = true;
+  if (!call.contents.empty() && call.object.exists()) changed_ = true;
   return std::monostate{};
 }
 

@@ -307,7 +307,10 @@ struct OperationText {
   }
   std::string operator()(const ns::StoreBlock& c) const {
     return absl::StrCat("stored id=", c.file_id, " block=", c.block, " stamp=", c.generation_stamp,
-                        Stored(c.object));
+                        Stored(c.object), c.contents.empty() ? "" : " pending=1");
+  }
+  std::string operator()(const ns::ConfirmUploads& c) const {
+    return absl::StrCat("confirm-uploads count=", c.objects.size());
   }
   std::string operator()(const ns::EndBlockRecovery& c) const {
     return absl::StrCat("block-recovered id=", c.file_id, " block=", c.block,
@@ -413,6 +416,9 @@ struct QueryText {
   }
   std::string operator()(const ns::FindExtent& q) const {
     return absl::StrCat("extent block=", q.block, " stamp=", q.stamp);
+  }
+  std::string operator()(const ns::ReadPendingObject& q) const {
+    return absl::StrCat("pending-object block=", q.id.block, " stamp=", q.id.stamp);
   }
   std::string operator()(const ns::ListNextFiles& q) const {
     return absl::StrCat("next-files id=", q.file_id, " limit=", q.limit);
@@ -546,6 +552,9 @@ struct ValueText {
   }
   std::string operator()(const ns::Captures& v) const {
     return absl::StrCat(v.captures.size(), " captures");
+  }
+  std::string operator()(const ns::PendingObject& v) const {
+    return absl::StrCat(v.contents.size(), " pending bytes");
   }
   std::string operator()(const ns::NextFiles& v) const {
     return absl::StrCat(v.blocks.size(), " next files");

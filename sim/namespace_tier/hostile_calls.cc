@@ -112,6 +112,7 @@ class Inquirer {
     for (const auto& used : Ask<ns::UsedObjects>(ns::ListUsedObjects{}).objects) {
       Ask(ns::FindExtent{used.file_id, used.block, random_.Chance(1, 4) ? 0 : used.stamp});
       Ask(ns::ListNextFiles{used.file_id, 4});
+      Ask(ns::ReadPendingObject{{used.block, used.stamp}});
     }
     for (const ns::Capture& capture : Ask<ns::Captures>(ns::ListCaptures{}).captures)
       Ask(ns::FindCapture{capture.block.id, capture.snapshot});

@@ -15,13 +15,16 @@ namespace jfs::mirror {
 //
 // The pieces double in size. They are given up one by one over two retention periods: in the first,
 // the garbage that the mirror knows expires, and in the second that of the deletions which had to
-// wait. For one term of a leader, with one request at a time.
+// wait. Further pieces make up for the contents of pending objects, which are ahead of the
+// deletions in the journal; they all go at once. For one term of a leader, with one request at a
+// time.
 class SpaceReserve {
  public:
   struct Situation {
     Micros now;
     Duration retention = 0;
-    uint64_t files = 0;  // the deletion of more files needs a longer journal
+    uint64_t files = 0;                 // the deletion of more files needs a longer journal
+    uint64_t object_backlog_bytes = 0;  // see ns::Namespace
     bool has_fence = false;
     bool has_garbage = false;  // it matters only while full()
   };
@@ -41,6 +44,7 @@ class SpaceReserve {
   std::optional<std::set<uint64_t>> pieces_;  // unset: they have to be listed
   std::optional<ObjectRequest::Kind> pending_;
   Micros not_before_;
+  uint64_t peak_backlog_bytes_ = 0;
   bool full_ = false;
   // The shortage lasts from the first refusal until there has been none for some time.
   Micros short_since_, short_until_;

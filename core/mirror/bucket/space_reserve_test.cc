@@ -50,5 +50,11 @@ TEST_F(SpaceReserveTest, IsKeptUntilThereIsSomethingToDelete) {
   EXPECT_EQ(After(2, true), 1u);
 }
 
+TEST_F(SpaceReserveTest, PendingObjectsBringPiecesOfTheirOwn) {
+  situation_.object_backlog_bytes = 400 << 10;
+  EXPECT_EQ(After(20, false), 5u);
+  EXPECT_EQ(After(2, true), 2u);
+}
+
 }  // namespace
 }  // namespace jfs::mirror

@@ -28,31 +28,33 @@ uint64_t RowsOf(const ns::ReadRequest& request, const ns::Reply& reply) {
     return rows;
   };
   return 1 +
-         std::visit(Overload{
-                        [&](const ns::Listing& listing) -> uint64_t {
-                          return listing.entries.size() + blocks(listing.locations);
-                        },
-                        [](const ns::BlockLocations& one) -> uint64_t { return one.blocks.size(); },
-                        [](const ns::SnapshotDiff&) -> uint64_t { return kRowsOfSlice; },
-                        [](const ns::OldEdeks&) -> uint64_t { return kRowsOfSlice; },
-                        [](const ns::NextFiles& next) -> uint64_t { return next.entries; },
-                        [](const ns::EventPage& page) -> uint64_t { return page.events.size(); },
-                        [](const ns::SnapshotList& list) -> uint64_t {
-                          return list.roots.size() + list.snapshots.size();
-                        },
-                        [](const ns::OpenFileList& list) -> uint64_t { return list.files.size(); },
-                        [](const ns::LocatedStatus& one) -> uint64_t {
-                          return one.locations ? one.locations->blocks.size() : 0;
-                        },
-                        [](const ns::XAttrs& all) {
-                          uint64_t bytes = 0;
-                          for (const ns::XAttr& one : all.xattrs)
-                            bytes += one.name.name.size() + one.value.size();
-                          return bytes / kBytesPerRow;
-                        },
-                        [](const auto&) -> uint64_t { return 0; },
-                    },
-                    reply.value);
+         std::visit(
+             Overload{
+                 [&](const ns::Listing& listing) -> uint64_t {
+                   return listing.entries.size() + blocks(listing.locations);
+                 },
+                 [](const ns::BlockLocations& one) -> uint64_t { return one.blocks.size(); },
+                 [](const ns::SnapshotDiff&) -> uint64_t { return kRowsOfSlice; },
+                 [](const ns::OldEdeks&) -> uint64_t { return kRowsOfSlice; },
+                 [](const ns::NextFiles& next) -> uint64_t { return next.entries; },
+                 [](const ns::PendingObject& one) -> uint64_t { return one.contents.size() >> 10; },
+                 [](const ns::EventPage& page) -> uint64_t { return page.events.size(); },
+                 [](const ns::SnapshotList& list) -> uint64_t {
+                   return list.roots.size() + list.snapshots.size();
+                 },
+                 [](const ns::OpenFileList& list) -> uint64_t { return list.files.size(); },
+                 [](const ns::LocatedStatus& one) -> uint64_t {
+                   return one.locations ? one.locations->blocks.size() : 0;
+                 },
+                 [](const ns::XAttrs& all) {
+                   uint64_t bytes = 0;
+                   for (const ns::XAttr& one : all.xattrs)
+                     bytes += one.name.name.size() + one.value.size();
+                   return bytes / kBytesPerRow;
+                 },
+                 [](const auto&) -> uint64_t { return 0; },
+             },
+             reply.value);
 }
 
 void RejectRead(const StepContext& step, CallHandle call) {

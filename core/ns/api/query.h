@@ -127,6 +127,18 @@ struct DeadObjectId {
   friend auto operator<=>(const DeadObjectId&, const DeadObjectId&) = default;
 };
 
+// A pending object is one that a block has before the store does. Until it is uploaded, its
+// contents are a row of the state (docs/internals/decisions/0035-pending-objects.md).
+struct PendingObjectId {
+  BlockId block = 0;
+  uint64_t stamp = 0;
+
+  static void Fields(auto& a, auto& self) { a(self.block, self.stamp); }
+  friend auto operator<=>(const PendingObjectId&, const PendingObjectId&) = default;
+};
+// 64 KiB of a block, with checksums and footer.
+inline constexpr uint64_t kMaxPendingObjectBytes = (64 << 10) + 512 + 64;
+
 // Lists objects that this cluster no longer needs, the oldest first. Lists none in safe mode.
 // Superuser only.
 //
@@ -245,6 +257,13 @@ struct ListNextFiles {
   static constexpr auto kInfo = QueryInfo(Scope::kCluster, AnsweredBy::kLeader, Audit::kNone);
 };
 
+// Returns a PendingObject, without contents if the object is not pending. Superuser only.
+struct ReadPendingObject {
+  PendingObjectId id;
+
+  static constexpr auto kInfo = QueryInfo(Scope::kCluster, AnsweredBy::kLeader, Audit::kNone);
+};
+
 // Finds the nearest encryption zone at or above a path, which need not exist.
 struct GetZone {
   std::string path;
@@ -285,7 +304,7 @@ using QueryVariant =
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
                  FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
                  ListEvents, ListCaptures, FindCapture, FindExtent, GetZone, ListZones,
-                 ListOldEdeks, GetMigration, ListNextFiles>;
+                 ListOldEdeks, GetMigration, ListNextFiles, ReadPendingObject>;
 using Query = LargeVariant<QueryVariant>;
 
 const QueryInfo& InfoOf(const Query& query);

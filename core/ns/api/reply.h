@@ -348,6 +348,9 @@ struct BlockState {
   StoragePolicy policy = StoragePolicy::kNone;  // of the file; only in the answer to FindBlock
   // The length of its shortest capture that is not stored, or 0. Also only from FindBlock.
   uint64_t captured_bytes = 0;
+  // Set while the block has a pending object, even a replaced one. The store has the block's bytes
+  // before this offset. Also only from FindBlock.
+  std::optional<uint64_t> pending_from = {};
 
   // Returns whether a snapshot may still need a replica of this length.
   bool IsCapturedIn(uint64_t bytes) const { return captured_bytes != 0 && bytes >= captured_bytes; }
@@ -359,6 +362,15 @@ struct BlockState {
       self.writers, self.forced_stamp, self.forced_bytes);
   }
   friend bool operator==(const BlockState&, const BlockState&) = default;
+};
+
+// Also the value of its row.
+struct PendingObject {
+  uint32_t volume = 0;
+  std::string contents = {};  // all bytes of the object
+
+  static void Fields(auto& a, auto& self) { a(self.volume, self.contents); }
+  friend bool operator==(const PendingObject&, const PendingObject&) = default;
 };
 
 struct NextFiles {
@@ -542,7 +554,7 @@ using ValueVariant =
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
                  TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
                  SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks, EncodedMigration,
-                 NextFiles>;
+                 NextFiles, PendingObject>;
 using Value = LargeVariant<ValueVariant>;
 
 struct Reply {

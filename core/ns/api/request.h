@@ -606,12 +606,34 @@ struct StoreBlock {
   BlockId block = 0;
   uint64_t generation_stamp = 0;
   Object object;
+  // If set, the store does not have the object yet, and it becomes pending. Needs kVersion050.
+  std::string contents = {};
 
   static constexpr auto kInfo = CommandInfo(45, kVersion040, Scope::kStorage, Allowed::kNormally,
-                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
+                                            Needs::kNothing, Weight::kByFields, Audit::kNone);
   static void Fields(auto& a, auto& self) {
     a(self.file_id, self.block, self.generation_stamp, self.object);
+    if (a.Since(2, !self.contents.empty())) a(self.contents);
+    a.Require(self.contents.size() <= kMaxPendingObjectBytes);
   }
+  Work EstimateWork() const { return {.bytes = contents.size()}; }
+};
+
+// Reports that pending objects are in the store, which removes their rows. Does nothing in another
+// cluster than the one that the server has uploaded them for, since that may have another store.
+struct ConfirmUploads {
+  static constexpr size_t kMaxObjects = 16;  // the outbox gets their contents once more
+  uint64_t branch = 0;
+  uint16_t lineage = 0;
+  std::vector<PendingObjectId> objects = {};
+
+  static constexpr auto kInfo = CommandInfo(76, kVersion050, Scope::kStorage, Allowed::kOnFullDisk,
+                                            Needs::kNothing, Weight::kByFields, Audit::kNone);
+  static void Fields(auto& a, auto& self) {
+    a(self.branch, self.lineage, self.objects);
+    a.Require(self.objects.size() <= kMaxObjects);
+  }
+  Work EstimateWork() const { return {.bytes = objects.size() * kMaxPendingObjectBytes / 4}; }
 };
 
 // Ends the recovery of a file's last block, and closes the file. The object has the replica that
@@ -1257,7 +1279,7 @@ using OperationVariant = std::variant<
     IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
     SetStoragePolicy, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
-    StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
+    StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate, ConfirmUploads>;
 using Operation = LargeVariant<OperationVariant>;
 
 const CommandInfo& InfoOf(const Operation& operation);

@@ -163,6 +163,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_ASSIGN_OR_RETURN(BlockState found, DescribeBlock(state, view, file, query.block, at));
   JFS_RETURN_IF_ERROR(NoteLoss(state, view, &found.block));
   if (at) found.policy = PolicyIn(file.parent, file.record.policy);
+  found.pending_from = state.pending_objects.FindPendingFrom(query.block, found.block.object);
   JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures,
                        ReadCaptures(state, view, query.block, /*stored=*/false));
   for (const Capture& capture : captures) {
@@ -213,6 +214,15 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   JFS_RETURN_IF_ERROR(at->status());
   return Answer(std::move(next));
+}
+
+absl::StatusOr<Reply> Answer(const State&, const kv::View& view, const CallContext& call,
+                             const ReadPendingObject& query) {
+  if (!call.caller.superuser)
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "readPendingObject"});
+  JFS_ASSIGN_OR_RETURN(
+      auto row, ReadRecord<PendingObject>(view, PendingKey(Prefix::kPendingObject, query.id)));
+  return Answer(row.has_value() ? std::move(row->record) : PendingObject());
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,

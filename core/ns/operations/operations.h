@@ -81,6 +81,7 @@ bool IsAllowedInMigration(const Caller& caller, const Operation& operation);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ConfirmUploads& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op);
@@ -150,6 +151,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const FindExtent& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const ListNextFiles& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ReadPendingObject& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const GetZone& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,

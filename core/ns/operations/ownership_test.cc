@@ -54,14 +54,14 @@ class Cluster : public TestWorld {
     return {1, std::get<NewStamps>(Run(ReserveStamps{}).value).first, bytes, 7};
   }
   // Writes and closes a file. Returns the call that has stored its last block.
-  StoreBlock Write(const std::string& path, uint64_t blocks = 1) {
+  StoreBlock Write(const std::string& path, uint64_t blocks = 1, const std::string& pending = "") {
     const InodeId file = Open(path);
     std::optional<Block> last;
     StoreBlock store;
     for (uint64_t i = 0; i < blocks; ++i) {
       last = Add(file, last);
       last->bytes = 5;
-      store = {file, last->id, last->generation_stamp, NewObject()};
+      store = {file, last->id, last->generation_stamp, NewObject(), pending};
       Run(store);
     }
     EXPECT_EQ(Run(Complete{path, "w", file, last}).value, Value(Truth{true}));
@@ -97,6 +97,62 @@ class Cluster : public TestWorld {
     RecoverFrom(mirror, 1, &random, this);
   }
 };
+
+PendingObjectId PendingIdOf(const StoreBlock& stored) {
+  return {stored.block, stored.object.stamp};
+}
+
+TEST(PendingObjectTest, HasItsContentsUntilItsOwnClusterHearsOfTheUpload) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  const StoreBlock stored = cluster.Write("/f", 1, "contents");
+  const PendingObjectId id = PendingIdOf(stored);
+  cluster.Run(ConfirmUploads{/*branch=*/kSkip, 1, {id}});
+  cluster.Run(ConfirmUploads{0, /*lineage=*/2, {id}});
+  cluster.Reopen();
+  EXPECT_EQ(cluster.Get<PendingObject>(ReadPendingObject{id}), (PendingObject{1, "contents"}));
+  EXPECT_EQ(cluster.Find(stored.file_id, stored.block).pending_from, 0u);
+  EXPECT_EQ(cluster.Ask(ReadPendingObject{id}, {.user = "eve"}).code, Code::kSuperuserRequired);
+
+  cluster.Run(ConfirmUploads{0, 1, {id, id}});
+  EXPECT_EQ(cluster.Get<PendingObject>(ReadPendingObject{id}).contents, "");
+  EXPECT_EQ(cluster.Find(stored.file_id, stored.block).pending_from, std::nullopt);
+  EXPECT_EQ(cluster.ns().pending_objects().bytes(), 0u);
+  EXPECT_TRUE(cluster.Dead().objects.empty());
+}
+
+TEST(PendingObjectTest, BecomesGarbageOnlyAfterItsUpload) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  const StoreBlock stored = cluster.Write("/f", 1, "contents");
+  cluster.Run(Delete{"/f", false});
+  cluster.Reopen();
+  EXPECT_EQ(cluster.Findings(), "");
+  EXPECT_TRUE(cluster.Dead().objects.empty());
+  EXPECT_EQ(cluster.Get<UsedObjects>(ListUsedObjects{}).objects.at(0).stamp, stored.object.stamp);
+  EXPECT_TRUE(cluster.Find(stored.file_id, stored.block).pending_from.has_value());
+
+  cluster.Run(ConfirmUploads{0, 1, {PendingIdOf(stored)}});
+  EXPECT_EQ(cluster.Dead().objects.at(0).id.stamp, stored.object.stamp);
+}
+
+TEST(PendingObjectTest, IsRecoveredFromTheMirrorAndNeverMakesItStale) {
+  Cluster lost{SetMirror{.on = true, .outbox_bytes = 10'000}};
+  lost.Bind();
+  const std::string contents(kMaxPendingObjectBytes, 'x');
+  const StoreBlock kept = lost.Write("/kept", 1, contents);
+  lost.Run(ConfirmUploads{0, 1, {PendingIdOf(lost.Write("/uploaded", 1, contents))}});
+  const uint64_t outbox_bytes = lost.ns().mirror().outbox_bytes;
+  lost.Reopen();
+  EXPECT_EQ(lost.ns().mirror().outbox_bytes, outbox_bytes);
+  EXPECT_EQ(lost.ns().mirror().record.state, MirrorState::kOn);
+  EXPECT_EQ(lost.ns().object_backlog_bytes() / contents.size(), 5u);
+
+  Cluster recovered{TestWorld::Empty{}};
+  recovered.Recover(lost);
+  EXPECT_EQ(recovered.ns().pending_objects().all().size(), 1u);
+  EXPECT_EQ(recovered.Get<PendingObject>(ReadPendingObject{PendingIdOf(kept)}).contents, contents);
+}
 
 TEST(OwnershipTest, ANamespaceKeepsItsVolumeWhateverTheUri) {
   Cluster cluster{SetMirror{}};

@@ -182,11 +182,27 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   }
   FileRecord file = at.file->record.file;
   if (!Continues(op.object, file, last.block)) return RefuseLate(tx, op);
+  if (!op.contents.empty() && op.object.exists()) {
+    tx->state().pending_objects.Insert({op.block, op.object.stamp}, {op.object.volume, op.contents},
+                                       &tx->rows());
+    tx->MarkChanged();
+  }
   PutObject(tx, &file, op.object, &last);
   file.open_block_bytes = last.block.bytes;
   file.truncated_block_bytes.reset();
   file.writer.clear();
   UpdateFile(tx, at.parent, at.name, *at.file, file);
+  return Reply{};
+}
+
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ConfirmUploads& op) {
+  State& state = tx->state();
+  tx->MarkChanged();
+  if (op.branch != state.Branch() || op.lineage != state.counters.lineage) return Reply{};
+  for (const PendingObjectId& id : op.objects) {
+    if (const std::optional<DeadObjectRecord> death = state.pending_objects.Remove(id, &tx->rows()))
+      BuryExtent(tx, id.block, {death->volume, id.stamp, death->bytes});
+  }
   return Reply{};
 }
 

@@ -89,6 +89,11 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   UsedObjects used{.moved = state.blocks_moved, .alone = LastAlone(state)};
   uint32_t left = std::max(query.limit, 1u);
+  // One that dies on its way to the store is in none of the rows below.
+  if (query.from.empty()) {
+    for (const auto& [id, one] : state.pending_objects.all())
+      used.objects.push_back({id.block, id.stamp});
+  }
   // Objects move from files to snapshots, and from there to the garbage. So one that moves
   // meanwhile is found on a later page.
   for (const Prefix prefix : {Prefix::kBlock, Prefix::kCapture, Prefix::kFilePlace,

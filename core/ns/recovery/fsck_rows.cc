@@ -1,6 +1,7 @@
 #include "core/ns/recovery/fsck_rows.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <tuple>
 
@@ -89,6 +90,9 @@ class RowReader {
         return ZoneRow(key, value);
       case Prefix::kXAttr:
         return XAttrRow(key, value);
+      case Prefix::kPendingObject:
+      case Prefix::kPendingDeath:
+        return PendingObjectRow(key, value);
       case Prefix::kReserved: {
         InodeId inode = 0;
         return ParseInodeKey(key, prefix, &inode);
@@ -121,6 +125,22 @@ class RowReader {
       findings_.Add("object ", id.stamp, " waits to be deleted, but a block needs it");
     }
     rows_.object_volumes.insert(record.volume);
+    return true;
+  }
+
+  bool PendingObjectRow(std::string_view key, std::string_view value) {
+    PendingObjectId id;
+    if (PendingObject object; ParsePendingKey(key, Prefix::kPendingObject, &id)) {
+      if (!DecodeRecord(value, &object)) return false;
+      rows_.object_volumes.insert(object.volume);
+      pending_objects_.insert(id);
+      return true;
+    }
+    DeadObjectRecord death;
+    if (!ParsePendingKey(key, Prefix::kPendingDeath, &id) || !DecodeRecord(value, &death))
+      return false;
+    if (!pending_objects_.contains(id) || rows_.object_stamps.contains(id.stamp))
+      findings_.Add("object ", id.stamp, " dies with its upload, but is needed or not pending");
     return true;
   }
 
@@ -395,6 +415,7 @@ class RowReader {
 
   Rows& rows_;
   Findings& findings_;
+  std::set<PendingObjectId> pending_objects_;
 };
 
 // Reads what must be known before the first row: whether the tree is complete.

@@ -57,6 +57,10 @@ class Parser {
       case Prefix::kStoredCapture:
       case Prefix::kSnapshot:
         return ParseSnapshotRow();
+      case Prefix::kPendingObject:
+        return ParsePending<PendingObject>(Prefix::kPendingObject);
+      case Prefix::kPendingDeath:
+        return ParsePending<DeadObjectRecord>(Prefix::kPendingDeath);
       case Prefix::kReserved:
         return ParseReserved();
       // These are not mirrored.
@@ -119,6 +123,15 @@ class Parser {
     // The block may be that of another cluster which has used the same data servers.
     Ids({id.stamp});
     DeadObjectRecord record;
+    Value(&record);
+  }
+
+  template <typename Record>
+  void ParsePending(Prefix prefix) {
+    PendingObjectId id;
+    Key(ParsePendingKey(key_, prefix, &id));
+    Ids({id.block, id.stamp});
+    Record record;
     Value(&record);
   }
 

@@ -39,6 +39,12 @@ std::string WithNumber(Prefix prefix, uint64_t number, size_t extra = 0) {
   return key;
 }
 
+std::string WithStamp(Prefix prefix, BlockId block, uint64_t stamp) {
+  std::string key = WithNumber(prefix, block, 8);
+  Encoder(&key).U64(stamp);
+  return key;
+}
+
 // Returns no enumerator unless the key is the namespace's.
 Prefix GetPrefix(Decoder* in) {
   const uint8_t first = in->U8();
@@ -46,6 +52,14 @@ Prefix GetPrefix(Decoder* in) {
 }
 
 bool TakePrefix(Decoder* in, Prefix prefix) { return GetPrefix(in) == prefix; }
+
+bool ParseWithStamp(std::string_view key, Prefix prefix, BlockId* block, uint64_t* stamp) {
+  Decoder in(key);
+  if (!TakePrefix(&in, prefix)) return false;
+  *block = in.U64();
+  *stamp = in.U64();
+  return in.Done();
+}
 
 }  // namespace
 
@@ -126,9 +140,11 @@ std::string ZoneRowKey(InodeId root) { return PrefixOf(Prefix::kZone, root); }
 std::string HoldKey(uint64_t id) { return WithNumber(Prefix::kHold, id); }
 
 std::string FaultKey(BlockId block, uint64_t stamp) {
-  std::string key = WithNumber(Prefix::kFault, block, 8);
-  Encoder(&key).U64(stamp);
-  return key;
+  return WithStamp(Prefix::kFault, block, stamp);
+}
+
+std::string PendingKey(Prefix prefix, const PendingObjectId& id) {
+  return WithStamp(prefix, id.block, id.stamp);
 }
 
 std::string EndOf(std::string prefix) {
@@ -195,11 +211,11 @@ bool ParseHoldKey(std::string_view key, uint64_t* id) {
 }
 
 bool ParseFaultKey(std::string_view key, BlockId* block, uint64_t* stamp) {
-  Decoder in(key);
-  if (!TakePrefix(&in, Prefix::kFault)) return false;
-  *block = in.U64();
-  *stamp = in.U64();
-  return in.Done();
+  return ParseWithStamp(key, Prefix::kFault, block, stamp);
+}
+
+bool ParsePendingKey(std::string_view key, Prefix prefix, PendingObjectId* id) {
+  return ParseWithStamp(key, prefix, &id->block, &id->stamp);
 }
 
 bool ParseBlockKey(std::string_view key, InodeId* file, uint32_t* index) {

@@ -77,6 +77,8 @@ std::string DeadObjectKey(const DeadObjectId& id);
 std::string HoldKey(uint64_t id);
 std::string ZoneRowKey(InodeId root);
 std::string FaultKey(BlockId block, uint64_t stamp);
+// `prefix` is kPendingObject or kPendingDeath.
+std::string PendingKey(Prefix prefix, const PendingObjectId& id);
 
 // Returns the first key after all keys that start with `prefix`, for scans. REQUIRES: `prefix` has
 // a byte below 0xff.
@@ -100,6 +102,7 @@ bool ParseVolumeKey(std::string_view key, uint32_t* number);
 bool ParseDeadObjectKey(std::string_view key, DeadObjectId* id);
 bool ParseHoldKey(std::string_view key, uint64_t* id);
 bool ParseFaultKey(std::string_view key, BlockId* block, uint64_t* stamp);
+bool ParsePendingKey(std::string_view key, Prefix prefix, PendingObjectId* id);
 
 // Returns the key for messages: the prefix letter, or the name of a kind with an extension prefix,
 // and the rest in hex. Names of entries are shown as they are.

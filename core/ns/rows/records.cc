@@ -420,6 +420,15 @@ bool DecodeRecord(std::string_view bytes, FaultRecord* record) {
   return DecodeVersioned(kRecordVersion, bytes, record);
 }
 
+std::string EncodeRecord(const PendingObject& record) {
+  return EncodeVersioned(kRecordVersion, record);
+}
+
+bool DecodeRecord(std::string_view bytes, PendingObject* record) {
+  return DecodeVersioned(kRecordVersion, bytes, record) && !record->contents.empty() &&
+         record->contents.size() <= kMaxPendingObjectBytes;
+}
+
 std::string EncodeRecord(const DeadObjectRecord& record) {
   return EncodeVersioned(kRecordVersion, record);
 }

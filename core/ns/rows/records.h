@@ -317,6 +317,7 @@ std::string EncodeRecord(const VolumeRecord& record);
 std::string EncodeRecord(const HoldRecord& record);
 std::string EncodeRecord(const FaultRecord& record);
 std::string EncodeRecord(const DeadObjectRecord& record);
+std::string EncodeRecord(const PendingObject& record);
 std::string EncodeRecord(const PendingDeleteRecord& record);
 std::string EncodeRecord(const SchemaRecord& record);
 std::string EncodeRecord(const CountersRecord& record);
@@ -336,6 +337,7 @@ bool DecodeRecord(std::string_view bytes, VolumeRecord* record);
 bool DecodeRecord(std::string_view bytes, HoldRecord* record);
 bool DecodeRecord(std::string_view bytes, FaultRecord* record);
 bool DecodeRecord(std::string_view bytes, DeadObjectRecord* record);
+bool DecodeRecord(std::string_view bytes, PendingObject* record);
 bool DecodeRecord(std::string_view bytes, PendingDeleteRecord* record);
 // Accepts every schema version, so that the caller can tell an unknown version from corruption.
 bool DecodeRecord(std::string_view bytes, SchemaRecord* record);

@@ -57,3 +57,7 @@ JFS_NS_ROW_KIND(kMigration, 'y', "migration", kMirror, kInode)
 JFS_NS_ROW_KIND(kZone, 'z', "zone", kMirror, kInode)
 // inode id -> any bytes. No call makes such a row: tests of the extension prefix load it.
 JFS_NS_ROW_KIND(kReserved, ExtensionPrefix(0), "reserved", kMirror, kInode)
+// block, stamp -> the contents of an object that the store may not have yet
+JFS_NS_ROW_KIND(kPendingObject, ExtensionPrefix(1), "pending-object", kMirror, kOther)
+// block, stamp -> no block needs that object any more, so its upload makes it a kDeadObject
+JFS_NS_ROW_KIND(kPendingDeath, ExtensionPrefix(2), "pending-death", kMirror, kOther)

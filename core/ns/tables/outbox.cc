@@ -8,6 +8,20 @@
 #include "core/ns/rows/keys.h"
 
 namespace jfs::ns {
+namespace {
+
+uint64_t CountObjectBytes(const outbox::OutboxRow& row) {
+  uint64_t bytes = 0;
+  // Their keys are the last ones.
+  for (auto at = row.changes.rbegin(); at != row.changes.rend(); ++at) {
+    if (!at->key.starts_with(kExtensionByte)) break;
+    if (PendingObjectId id; ParsePendingKey(at->key, Prefix::kPendingObject, &id))
+      bytes += (at->before ? at->before->size() : 0) + (at->after ? at->after->size() : 0);
+  }
+  return bytes;
+}
+
+}  // namespace
 
 bool Outbox::IsOldestMirrored() const {
   return !rows_.empty() && rows_.begin()->first <= record_.mirrored;
@@ -27,9 +41,12 @@ void Outbox::RestoreRecord(const MirrorRecord& record, uint64_t row_hash) {
 bool Outbox::RestoreRow(std::string_view key, std::string_view value) {
   uint64_t last = 0;
   if (!ParseOutboxKey(key, &last)) return false;
-  const uint64_t bytes = key.size() + value.size();
-  rows_[last] = {bytes, RowHash(key, value)};
+  outbox::OutboxRow row;
+  const uint64_t objects = outbox::DecodeOutboxRow(value, &row) ? CountObjectBytes(row) : 0;
+  const uint64_t bytes = key.size() + value.size() - objects;
+  rows_[last] = {bytes, objects, RowHash(key, value)};
   bytes_ += bytes;
+  object_bytes_ += objects;
   return true;
 }
 
@@ -101,7 +118,7 @@ void Outbox::Add(outbox::OutboxRow row, RowWriter* rows) {
   row.previous_chain = record_.chain;
   const std::string key = OutboxKey(row.last);
   const std::string value = outbox::EncodeOutboxRow(row);
-  const uint64_t bytes = key.size() + value.size();
+  const uint64_t objects = CountObjectBytes(row), bytes = key.size() + value.size() - objects;
   // Finish removes a fixed number of rows, but the limit is in bytes. With large entries, rows that
   // the mirror has had for long could fill the outbox and make the mirror stale. So this makes room
   // for the new row, and no more than that.
@@ -109,14 +126,16 @@ void Outbox::Add(outbox::OutboxRow row, RowWriter* rows) {
   if (bytes_ + bytes > record_.cap_bytes && !record_.whole) return Stop(MirrorState::kStale);
   record_.last = row.last;
   record_.chain = outbox::NextChain(record_.chain, value);
-  rows_[row.last] = {bytes, rows->Insert(key, value)};
+  rows_[row.last] = {bytes, objects, rows->Insert(key, value)};
   bytes_ += bytes;
+  object_bytes_ += objects;
 }
 
 void Outbox::RemoveOldest(RowWriter* rows) {
   const auto oldest = rows_.begin();
   rows->Remove(OutboxKey(oldest->first), oldest->second.hash);
   bytes_ -= oldest->second.bytes;
+  object_bytes_ -= oldest->second.object_bytes;
   rows_.erase(oldest);
 }
 

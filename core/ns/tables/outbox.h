@@ -23,7 +23,9 @@ class Outbox {
 
   const MirrorRecord& record() const { return record_; }
   uint64_t rows() const { return rows_.size(); }
+  // The contents of pending objects are counted apart, so they never make the mirror stale.
   uint64_t bytes() const { return bytes_; }
+  uint64_t object_bytes() const { return object_bytes_; }
   // Returns whether mutations are recorded in the outbox.
   bool recording() const { return record_.recording(); }
   // Returns whether there are rows that are no longer needed. Each log entry removes some.
@@ -73,7 +75,7 @@ class Outbox {
 
  private:
   struct Kept {
-    uint64_t bytes = 0;
+    uint64_t bytes = 0, object_bytes = 0;
     uint64_t hash = 0;
   };
 
@@ -87,7 +89,7 @@ class Outbox {
   MirrorRecord written_;
   uint64_t record_hash_ = 0;       // 0: no row yet
   std::map<uint64_t, Kept> rows_;  // by the last sequence in each
-  uint64_t bytes_ = 0;
+  uint64_t bytes_ = 0, object_bytes_ = 0;
 };
 
 }  // namespace jfs::ns

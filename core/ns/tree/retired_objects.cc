@@ -58,7 +58,8 @@ absl::Status BuryUnlessKept(Transaction* tx, BlockId block, const Object& object
   const Position died = Position::Of(state.counters.lineage, state.counters.sequence + 1);
   const DeadObjectRecord record{object.volume, object.last().bytes(),
                                 state.counters.log_time_millis};
-  tx->rows().Insert(DeadObjectKey({died.packed, block, object.stamp}), EncodeRecord(record));
+  if (!state.pending_objects.NoteDeath({block, object.stamp}, record, &tx->rows()))
+    tx->rows().Insert(DeadObjectKey({died.packed, block, object.stamp}), EncodeRecord(record));
   JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> faults,
                        state.faults.FindLosses(tx->view(), block));
   for (const FaultRow& row : faults) {

@@ -115,6 +115,14 @@ absl::Status LoadFaults(const kv::View& view, State* state) {
   });
 }
 
+absl::Status LoadPendingObjects(const kv::View& view, State* state) {
+  const auto restore = [state](std::string_view key, std::string_view value) {
+    return state->pending_objects.Restore(key, value) ? absl::OkStatus() : CorruptRow(key);
+  };
+  JFS_RETURN_IF_ERROR(ForEachRow(view, Prefix::kPendingObject, restore));
+  return ForEachRow(view, Prefix::kPendingDeath, restore);
+}
+
 // Returns the id of the block that is being written, or 0. If its row is missing, fsck reports it.
 absl::StatusOr<BlockId> ReadOpenBlockId(const kv::View& view, const FileRecord& file) {
   if (!file.open_block_bytes || file.block_count == 0) return BlockId{0};
@@ -351,6 +359,7 @@ absl::Status LoadTree(const kv::View& view, State* state) {
   JFS_RETURN_IF_ERROR(LoadVolumes(view, state));
   JFS_RETURN_IF_ERROR(LoadHolds(view, state));
   JFS_RETURN_IF_ERROR(LoadFaults(view, state));
+  JFS_RETURN_IF_ERROR(LoadPendingObjects(view, state));
   JFS_RETURN_IF_ERROR(LoadSnapshots(view, state));
   JFS_RETURN_IF_ERROR(state->migration.Load(view));
   JFS_RETURN_IF_ERROR(LoadOpenFiles(view, state));
@@ -362,6 +371,7 @@ void ForgetTree(State* state) {
   state->volumes.clear();
   state->holds = HoldTable();
   state->faults = FaultTable();
+  state->pending_objects = PendingObjects();
   state->snapshots = SnapshotTable();
   state->migration = MigrationTable();
   state->pending_deletes.Clear();

@@ -36,6 +36,7 @@
 #include "core/ns/tables/migration_table.h"
 #include "core/ns/tables/outbox.h"
 #include "core/ns/tables/pending_deletes.h"
+#include "core/ns/tables/pending_objects.h"
 #include "core/ns/tables/retry_cache.h"
 #include "core/ns/tables/snapshot_table.h"
 #include "core/ns/tables/token_table.h"
@@ -130,6 +131,7 @@ struct State {
   std::map<uint32_t, VolumeRecord> volumes;
   HoldTable holds;
   FaultTable faults;
+  PendingObjects pending_objects;
   SnapshotTable snapshots;
   EventLog events;
   MigrationTable migration;
