@@ -9,7 +9,9 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/base/knobs.h"
+#include "core/base/status_macros.h"
 #include "core/blocks/authority.h"
+#include "core/blocks/object_format.h"
 #include "core/blocks/ownership.h"
 #include "core/ns/api/cluster_version.h"
 #include "core/ns/api/server_list.h"
@@ -83,8 +85,10 @@ void BlockManager::FollowClusterMode(const ns::Namespace& state) {
 }
 
 bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
-  if (state != nullptr) FollowClusterMode(*state);
-  if (state == nullptr || state->volume_count() == volume_count()) return false;
+  if (state == nullptr) return false;
+  FollowClusterMode(*state);
+  pending_.Follow(*state, now);
+  if (state->volume_count() == volume_count()) return false;
   SetVolumes(state->volumes());
   if (volume_count() == 0) return false;
   // A master that has just started must not tell writers that there are no data servers.
@@ -132,11 +136,24 @@ absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
   return servers_.Report(std::move(server), now);
 }
 
+absl::Status BlockManager::Admit(const StorePending& call) const {
+  // From here on, these bytes may be the only copy.
+  const std::optional<Footer> footer = VerifyObject(call.contents);
+  if (!footer.has_value() || footer->id.block != call.block ||
+      footer->extent() != call.object.last())
+    return absl::FailedPreconditionError("The object is corrupt.");
+  if (pending_.Admit(call.client, call.contents.size())) return absl::OkStatus();
+  return absl::FailedPreconditionError("There is no budget for a pending object.");
+}
+
 absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& request) const {
   const bool joins = std::holds_alternative<ns::OpenVolume>(request.call) && request.cluster == 0;
   if (!joins && !std::holds_alternative<ns::ListVolumes>(request.call) &&
       IsForeign(request.cluster)) {
     return ForeignCluster(request.cluster, cluster_);
+  }
+  if (const auto* const pending = std::get_if<StorePending>(&request.call)) {
+    JFS_RETURN_IF_ERROR(Admit(*pending));
   }
   return std::visit(
       [this]<typename Call>(Call call) {  // NOLINT(performance-unnecessary-value-param)
@@ -154,6 +171,8 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
         } else if constexpr (std::is_same_v<Call, PlanPrefetch>) {
           return Plan(
               ns::Query(ns::ListNextFiles{call.file_id, prefetches_.CountEntriesFor(call)}));
+        } else if constexpr (std::is_same_v<Call, StorePending>) {
+          return Plan(ns::Operation(static_cast<ns::StoreBlock&&>(call)));
         } else if constexpr (std::is_constructible_v<ns::Query, Call>) {
           return Plan(ns::Query(std::move(call)));
         } else {
@@ -234,6 +253,10 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
     }
   }
   if (cluster_mode_.kind == ns::ClusterMode::Kind::kSuperseded) return {.claims = tasks.claims};
+  tasks.takes_objects = pending_.is_open();
+  for (const OverdueObject& one : pending_.overdue()) {
+    if (std::ranges::count(tasks.maintained, one.volume) > 0) tasks.uploads.push_back(one);
+  }
   std::map<ns::BlockId, const ReplicaReport*> reported;
   for (const ReplicaReport& replica : poll.replicas) reported[replica.block] = &replica;
 

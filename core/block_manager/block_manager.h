@@ -17,6 +17,7 @@
 #include "core/block_manager/block_recovery.h"
 #include "core/block_manager/cache_map.h"
 #include "core/block_manager/data_server_registry.h"
+#include "core/block_manager/pending_budget.h"
 #include "core/block_manager/prefetch_planner.h"
 #include "core/block_manager/read_demand.h"
 #include "core/blocks/block_token.h"
@@ -40,11 +41,14 @@ class BlockManager {
     // Garbage is kept for so long, because clients may still read it with old locations.
     Duration gc_delay = 600 * kSecond;
     PlantedBugs bugs;
-    uint64_t cache_locations = 5'000'000;  // the limit of the CacheMap
+    uint64_t cache_locations = 5'000'000;         // the limit of the CacheMap
+    uint64_t pending_bytes_per_second = 8 << 20;  // see PendingBudget
   };
   BlockManager() : BlockManager(Options()) {}
   explicit BlockManager(const Options& options)
-      : options_(options), caches_(options.cache_locations) {}
+      : options_(options),
+        caches_(options.cache_locations),
+        pending_(options.pending_bytes_per_second) {}
 
   const Options& options() const { return options_; }
   DataServerRegistry& servers() { return servers_; }
@@ -73,7 +77,8 @@ class BlockManager {
   bool ShowsRollback(const DataServerInfo& server, const ns::Namespace& state) const;
 
   // Returns what the namespace has to do for a call. FailedPrecondition if the caller belongs to
-  // another cluster. REQUIRES: this master serves, or the error is turned into a failover.
+  // another cluster, or has no budget. REQUIRES: this master serves, or the error is turned into a
+  // failover.
   using Plan = std::variant<ns::Operation, ns::Query>;
   absl::StatusOr<Plan> PlanCall(const MasterRequest& request) const;
   // Returns the response. REQUIRES: `reply` answers the plan of `request`, and is no refusal.
@@ -160,6 +165,7 @@ class BlockManager {
   bool IsForeign(uint64_t cluster) const;
   void KeepEarlyHeartbeat(const DataServerInfo& server, Micros now);
   bool IsExcluded(const DataServerInfo& server) const;
+  absl::Status Admit(const StorePending& call) const;
   // Returns the ready servers that have reported a stored block as cached.
   std::vector<const DataServerInfo*> FindCaching(const ns::Block& block) const;
   // Adds servers that should cache a block, until there are `count`, or no more.
@@ -178,6 +184,7 @@ class BlockManager {
   std::map<std::string, DataServerInfo> early_heartbeats_;
   CacheMap caches_;
   mutable ReadDemand demand_;
+  mutable PendingBudget pending_;
   PrefetchPlanner prefetches_;
   uint64_t cluster_ = 0;
   ns::ClusterMode cluster_mode_;

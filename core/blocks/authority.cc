@@ -92,6 +92,8 @@ Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& know
   // Also a stale one: it has the beginning of the block, and the others may yet be lost.
   if (!needs_room && known.open && !known.writers.empty()) return {kKeep};
   if (!needs_room && known.IsCapturedIn(replica.bytes)) return {kKeep};
+  // An append's replica has the pending bytes, too.
+  if (!needs_room && known.pending_from.has_value()) return {kKeep};
   if (!needs_room && master_state_.MirrorLacks(stamp)) return {kKeep};
   const bool own = master_state_.Owns(stamp);
   if (!MayRemoveReplica(stamp)) {

@@ -20,6 +20,7 @@ namespace jfs::blocks {
 enum class Event : uint8_t {
   kBytesWritten,
   kBlockStored,
+  kObjectPending,  // sent to the masters, so that its close did not wait for the store
   kBlockRecovered,
   kOpenBlockStored,  // by a drain
   kChecksumError,    // in a packet of a writer

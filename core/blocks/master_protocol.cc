@@ -20,11 +20,11 @@ constexpr uint8_t kFinalizedMark = 3;
 constexpr size_t kMaxRequestBytes = 512 << 10;
 
 constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>> kMethods = {
-    "listVolumes",  "openVolume",       "reserveStamps",   "storeBlock",    "findBlock",
-    "pollTasks",    "endBlockRecovery", "listDeadObjects", "forgetObjects", "listUsedObjects",
-    "markBlock",    "listFaultyBlocks", "supersede",       "inheritHolds",  "discardObject",
-    "listCaptures", "findCapture",      "storeCapture",    "findExtent",    "findLiveWriters",
-    "planPrefetch"};
+    "listVolumes",  "openVolume",       "reserveStamps",     "storeBlock",    "findBlock",
+    "pollTasks",    "endBlockRecovery", "listDeadObjects",   "forgetObjects", "listUsedObjects",
+    "markBlock",    "listFaultyBlocks", "supersede",         "inheritHolds",  "discardObject",
+    "listCaptures", "findCapture",      "storeCapture",      "findExtent",    "findLiveWriters",
+    "planPrefetch", "storePending",     "readPendingObject", "confirmUploads"};
 
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
@@ -71,7 +71,7 @@ void CallFields(Archive& a, T& call) {
     if constexpr (!std::is_const_v<T>) call.id = ns::kInheritedHold;
   } else if constexpr (kIs<T, ns::FindCapture>) {
     a(call.block, call.snapshot);
-  } else if constexpr (kIs<T, ns::StoreCapture>) {
+  } else if constexpr (kIs<T, ns::StoreCapture> || kIs<T, ns::ConfirmUploads>) {
     a(call);
   } else if constexpr (kIs<T, ns::FindExtent>) {
     a(call.stamp);
@@ -79,6 +79,11 @@ void CallFields(Archive& a, T& call) {
     a(call.period);
   } else if constexpr (kIs<T, PlanPrefetch>) {
     a(call.server, call.client, call.window_bytes);
+  } else if constexpr (kIs<T, StorePending>) {
+    a(call.contents, call.client);
+    a.Require(call.contents.size() <= ns::kMaxPendingObjectBytes);
+  } else if constexpr (kIs<T, ns::ReadPendingObject>) {
+    a(call.id);
   } else if constexpr (kIs<T, ns::DiscardObject>) {
     a(call.block, call.object);
   }
@@ -94,6 +99,21 @@ void TasksFields(Archive& a, T& tasks) {
   a(tasks.next, tasks.maintained);
   a.List(tasks.claims, [&a](auto& claim) { a(claim.volume, claim.markers); });
   a.List(tasks.suspects, [&a](auto& suspect) { a(suspect.file_id, suspect.block); });
+  if (!a.Tail(tasks.takes_objects || !tasks.uploads.empty())) return;
+  a(tasks.takes_objects, tasks.uploads);
+  a.Require(tasks.takes_objects || !tasks.uploads.empty());
+}
+
+// Each of these is left out unless it matters, because earlier builds do not know it.
+template <typename Archive, typename T>
+void BlockStateTail(Archive& a, T& state) {
+  const auto has_policy = [&] { return CachePolicyOf(state.policy) != ns::StoragePolicy::kNone; };
+  if (!a.Tail(has_policy() || state.pending_from.has_value())) return;
+  ns::StoragePolicy policy = has_policy() ? state.policy : ns::StoragePolicy::kNone;
+  a.Choice(policy, ns::StoragePolicy::kLast);
+  a.Assign(state.policy, policy);
+  a.Optional(a.Tail(state.pending_from.has_value()), state.pending_from);
+  a.Require(has_policy() || (state.pending_from.has_value() && policy == ns::StoragePolicy::kNone));
 }
 
 template <typename Archive, typename T>
@@ -105,13 +125,7 @@ void ValueFields(Archive& a, T& value) {
   } else {
     a(value);
   }
-  if constexpr (kIs<T, ns::BlockState>) {
-    // Left out unless it matters, because earlier builds do not know it.
-    if constexpr (std::is_const_v<T>) {
-      if (CachePolicyOf(value.policy) != ns::StoragePolicy::kNone)
-        a.Choice(value.policy, ns::StoragePolicy::kLast);
-    }
-  }
+  if constexpr (kIs<T, ns::BlockState>) BlockStateTail(a, value);
 }
 
 // What precedes the value of a response.
@@ -154,16 +168,7 @@ bool DecodeMessage(std::string_view bytes, uint64_t* header, Variant* body, cons
   *header = in.U64();
   if (!EmplaceAlternative(in.U8(), body)) return false;
   InArchive archive(&in);
-  std::visit(
-      [&]<typename T>(T& one) {
-        fields(archive, one);
-        if constexpr (kIs<T, ns::BlockState>) {
-          if (in.rest().empty()) return;
-          archive.Choice(one.policy, ns::StoragePolicy::kLast);
-          if (CachePolicyOf(one.policy) == ns::StoragePolicy::kNone) in.Fail();
-        }
-      },
-      *body);
+  std::visit([&](auto& one) { fields(archive, one); }, *body);
   return in.Done();
 }
 

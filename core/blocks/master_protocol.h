@@ -64,6 +64,15 @@ struct Suspect {
   friend auto operator<=>(const Suspect&, const Suspect&) = default;
 };
 
+// A pending object whose own server seems to have given up.
+struct OverdueObject {
+  uint32_t volume = 0;
+  ns::PendingObjectId id;
+
+  static void Fields(auto& a, auto& self) { a(self.volume, self.id); }
+  friend bool operator==(const OverdueObject&, const OverdueObject&) = default;
+};
+
 struct Tasks {
   std::vector<RecoveryTask> recoveries;
   ns::InodeId next = 0;  // 0: this is the last page
@@ -81,6 +90,10 @@ struct Tasks {
   Order order = Order::kNone;  // of an operator; it holds until the next one, or a restart
   bool excluded = false;       // the server is to stay drained for as long as this is set
   uint32_t other_servers = 0;  // that take new replicas
+
+  // Only a finalized cluster sets these two.
+  bool takes_objects = false;               // StorePending has a chance
+  std::vector<OverdueObject> uploads = {};  // in the maintained volumes
   friend bool operator==(const Tasks&, const Tasks&) = default;
 };
 
@@ -112,14 +125,21 @@ struct Prefetch {
   friend bool operator==(const Prefetch&, const Prefetch&) = default;
 };
 
+// A StoreBlock with contents. The leader refuses it beyond its budget, and then nothing has
+// changed.
+struct StorePending : ns::StoreBlock {
+  uint64_t client = 0;  // a hash of the writer's name
+};
+
 struct MasterRequest {
   // The place of a call is its number on the wire.
-  using Call = std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
-                            ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
-                            ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock,
-                            ns::ListBlockFaults, ns::Supersede, ns::HoldObjects, ns::DiscardObject,
-                            ns::ListCaptures, ns::FindCapture, ns::StoreCapture, ns::FindExtent,
-                            FindLiveWriters, PlanPrefetch>;
+  using Call =
+      std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
+                   ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
+                   ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock, ns::ListBlockFaults,
+                   ns::Supersede, ns::HoldObjects, ns::DiscardObject, ns::ListCaptures,
+                   ns::FindCapture, ns::StoreCapture, ns::FindExtent, FindLiveWriters, PlanPrefetch,
+                   StorePending, ns::ReadPendingObject, ns::ConfirmUploads>;
   // The cluster that the server belongs to. Masters of another one refuse all calls but
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;
@@ -127,9 +147,9 @@ struct MasterRequest {
 };
 
 struct MasterResponse {
-  using Value =
-      std::variant<std::monostate, ns::VolumeList, ns::Volume, ns::NewStamps, ns::BlockState, Tasks,
-                   ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures, Prefetch>;
+  using Value = std::variant<std::monostate, ns::VolumeList, ns::Volume, ns::NewStamps,
+                             ns::BlockState, Tasks, ns::DeadObjects, ns::UsedObjects,
+                             ns::BlockFaults, ns::Captures, Prefetch, ns::PendingObject>;
   ns::Position position;  // of the state that has answered
   Value value;
   ns::ClusterMode cluster_mode = {};  // of that state

@@ -102,6 +102,14 @@ std::optional<Footer> DecodeFooter(std::string_view bytes) {
   return footer;
 }
 
+std::optional<Footer> VerifyObject(std::string_view object) {
+  if (object.size() < kFooterBytes) return std::nullopt;
+  const std::optional<Footer> footer = DecodeFooter(object.substr(object.size() - kFooterBytes));
+  const bool intact = footer.has_value() && ObjectBytes(footer->bytes) == object.size() &&
+                      Crc32c(object) == footer->Crc32cOfObject();
+  return intact ? footer : std::nullopt;
+}
+
 std::string ObjectName(std::string_view volume_id, const ObjectId& id) {
   CHECK_EQ(volume_id.size(), 16u);
   return absl::StrCat(absl::BytesToHexString(ToAbsl(volume_id)), "/",

@@ -86,6 +86,8 @@ struct Footer {
 std::string EncodeFooter(const Footer& footer);
 // Returns nothing if the bytes are not a footer of this format, or are corrupt.
 std::optional<Footer> DecodeFooter(std::string_view bytes);
+// Returns the footer of a whole object, or nothing if any of its bytes is corrupt or missing.
+std::optional<Footer> VerifyObject(std::string_view object);
 
 // Returns the name of an object. `volume_id` has 16 bytes. Objects are spread over 256 folders, by
 // the last byte of the block's id.

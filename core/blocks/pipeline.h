@@ -33,6 +33,7 @@ struct WriteOperation {
   bool forwarded = false;  // the packets come from another server
   // The id of the server that it is meant for. Empty if the sender does not say.
   std::string target_id = {};
+  uint64_t client = 0;  // a hash of the writer's name
 
   // Returns whether the client may send its packets to each server of the pipeline by itself, as
   // HBase does. Nothing in its request tells that from a pipeline of one server.
@@ -56,6 +57,7 @@ struct Ack {
 enum class Verdict : uint8_t {
   kStored,   // the masters know the block's object
   kStoreIt,  // the replica upstream is corrupt. An Ack with one reply tells the result.
+  kPending,  // the masters have the object's contents. kStored follows when the store has them.
 };
 
 // The connection to the next server. For one thread. After an error only the destructor is of use.

@@ -30,6 +30,7 @@ DataNode::DataNode(Env* env, Masters* masters, const DataNodeOptions& options,
       suspects_(env, kMostQueuedSuspects),
       cache_(env, cache_disks, options.cache, options.bugs),
       fetcher_(env, &tasks_, options.cache),
+      pending_(env, &tasks_, &masters_),
       context_{.options = options,
                .env = env,
                .tasks = &tasks_,
@@ -37,6 +38,7 @@ DataNode::DataNode(Env* env, Masters* masters, const DataNodeOptions& options,
                .suspects = &suspects_,
                .cache = &cache_,
                .fetcher = &fetcher_,
+               .pending = &pending_,
                .drainer = &drainer_,
                .prefetcher = &prefetcher_},
       prefetcher_(context_, id_),
@@ -229,6 +231,7 @@ absl::Status DataNode::PollMasters() {
       JFS_RETURN_IF_ERROR(volumes_->Claim(master_state.cluster(), claim));
     }
     drainer_.OnTasks(tasks);
+    pending_.OnTasks(master_state.cluster(), tasks, volumes_->all());
     recovery_.OnTasks(after, tasks);
     for (const Suspect& suspect : tasks.suspects) suspects_.Add(suspect);
     after = tasks.next;

@@ -67,6 +67,7 @@ class DataNode {
   WorkQueue<Suspect> suspects_;
   BlockCache cache_;
   SegmentFetcher fetcher_;
+  PendingUploader pending_;
   std::unique_ptr<ReplicaMap> replicas_;
   std::unique_ptr<Volumes> volumes_;
   Context context_;

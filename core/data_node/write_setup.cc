@@ -69,7 +69,8 @@ uint64_t ChooseReplicaStart(const Context& context, const ns::BlockState& known,
   if (bytes == 0 || stored.lost || !volume.ok() || stored.volume != (*volume)->number()) {
     return 0;
   }
-  return ChooseExtentStart(stored, bytes);
+  // It replaces the replicas that have stayed for pending objects.
+  return std::min(ChooseExtentStart(stored, bytes), known.pending_from.value_or(bytes));
 }
 
 // The steps from the operation to a replica and a pipeline that are ready for packets.
@@ -93,7 +94,10 @@ class WriteSetup {
     if (plan_.kind == PlanKind::kFinish) return receiver.Close();
     if (replaces_unmirrored_) receiver.InheritSync();
     JFS_RETURN_IF_ERROR(upstream_->Accept());
-    return receiver.Receive();
+    absl::Status received = receiver.Receive();
+    claim_.reset();
+    receiver.SettlePendingObject();
+    return received;
   }
 
  private:

@@ -329,6 +329,13 @@ constexpr KeyInfo kMasterRows[] = {
      {1, kWeekMinutes, kMinutesUnit},
      kReplicated,
      "namespace.gc.delay-seconds"},
+    {"namespace.pending-objects.bytes-per-second",
+     "",
+     "how much data of small files may pass through the masters and the mirror, so that their "
+     "close does not wait for the bucket; default: 8388608, but 0 with Kerberos unless RPCs and "
+     "the masters' connections are encrypted",
+     {0, 16 << 20},
+     kCompared},
     {"namespace.data-server.gone-seconds",
      "600",
      "how long block recovery waits for an unresponsive data server that may have the only copy of "

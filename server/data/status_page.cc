@@ -25,6 +25,8 @@ struct EventMetric {
 constexpr EventMetric kEventMetrics[] = {
     {Event::kBytesWritten, "jfs_data_written_bytes", "Bytes received from writers."},
     {Event::kBlockStored, "jfs_data_blocks_stored", "Blocks uploaded to the block store."},
+    {Event::kObjectPending, "jfs_data_pending_objects",
+     "Small blocks that went to the masters, so that their close did not wait for the store."},
     {Event::kBlockRecovered, "jfs_data_blocks_recovered",
      "Block recoveries completed by this server."},
     {Event::kOpenBlockStored, "jfs_data_open_blocks_stored",

@@ -222,6 +222,8 @@ std::vector<std::pair<std::string, Operation>> Operations() {
   add("StoreBlock", StoreBlock{16400, 7, 1001, kPlain});
   add("StoreBlock.md5", StoreBlock{16400, 7, 1001, kSummed});
   add("StoreBlock.extents", StoreBlock{16400, 7, 1001, kExtended});
+  add("StoreBlock.2", StoreBlock{16400, 7, 1001, kPlain, "contents"});
+  add("ConfirmUploads", ConfirmUploads{4, 2, {{7, 1005}}});
   add("EndBlockRecovery", EndBlockRecovery{16400, 7, kPlain});
   add("EndBlockRecovery.2", EndBlockRecovery{16400, 7, kPlain, "a"});
   add("EndBlockRecovery.3", EndBlockRecovery{16400, 7, kPlain, "a", 1001});
@@ -379,6 +381,7 @@ TEST(FormatsTest, Replies) {
   add("NewSnapshot", NewSnapshot{"/d/.snapshot/s"});
   add("Captures", Captures{{kCapture}, "next"});
   add("NextFiles", NextFiles{{kBlockState}, 3});
+  add("PendingObject", PendingObject{2, "contents"});
   ExpectRecorded("replies.txt", samples);
 
   Reply reply;
@@ -509,6 +512,9 @@ void AddObjectRows(RowSamples* rows) {
   rows->Value("hold.duration", HoldRecord{1, 2, 3, 4, kLater, 5, 6, 7});
   rows->Row("fault", FaultKey(7, 1005), FaultRecord{BlockFault::kIncomplete, 16400, 1, 2, kLater});
   rows->Row("dead-object", DeadObjectKey({1, 2, 3}), DeadObjectRecord{2, 3000, 4});
+  rows->Row("pending-object", PendingKey(Prefix::kPendingObject, {7, 1005}),
+            PendingObject{2, "contents"});
+  rows->Key("pending-death", PendingKey(Prefix::kPendingDeath, {7, 1005}));
 }
 
 void AddSnapshotRows(RowSamples* rows) {
@@ -640,7 +646,10 @@ TEST(FormatsTest, CallsOfDataServers) {
       StoreCapture{7, 3, 1009, kPlain},
       FindExtent{16400, 7, 1005},
       blocks::FindLiveWriters{16400, 7, 100},
-      blocks::PlanPrefetch{16400, 7, "a", kLarge, 1000}};
+      blocks::PlanPrefetch{16400, 7, "a", kLarge, 1000},
+      blocks::StorePending{{16400, 7, 1001, kPlain, "contents"}, kLarge},
+      ReadPendingObject{{7, 1005}},
+      ConfirmUploads{4, 2, {{7, 1005}}}};
   ASSERT_EQ(calls.size(), std::variant_size_v<MasterRequest::Call>);
   Samples samples;
   for (const MasterRequest::Call& call : calls) {
@@ -665,17 +674,21 @@ TEST(FormatsTest, CallsOfDataServers) {
       kUsed,
       kFaults,
       Captures{{kCapture}, "next"},
-      blocks::Prefetch{{kBlockState}, 7}};
+      blocks::Prefetch{{kBlockState}, 7},
+      PendingObject{2, "contents"}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   const ClusterMode mode = {ClusterMode::Kind::kSafeMode, 4, 1010, true, true};
-  for (const MasterResponse::Value& value : values) {
-    samples.push_back({absl::StrCat("response.", value.index()),
+  const auto add = [&](const MasterResponse::Value& value, const char* suffix) {
+    samples.push_back({absl::StrCat("response.", value.index(), suffix),
                        blocks::EncodeMasterResponse({{300}, value, mode, 1009, {200}}),
                        [](std::string_view bytes) {
                          const auto response = blocks::DecodeMasterResponse(bytes);
                          return response ? Recoded(EncodeMasterResponse(*response)) : std::nullopt;
                        }});
-  }
+  };
+  for (const MasterResponse::Value& value : values) add(value, "");
+  add(BlockState{.pending_from = 512}, ".pending");
+  add(Tasks{.recoveries = {}, .takes_objects = true, .uploads = {{2, {7, 1005}}}}, ".pending");
   ExpectRecorded("data_servers.txt", samples);
 }
 

@@ -15,6 +15,7 @@
 #include "core/data_node/cache/block_cache.h"
 #include "core/data_node/replicas/replica_map.h"
 #include "core/data_node/store/master_link.h"
+#include "core/data_node/store/pending_uploader.h"
 #include "core/data_node/store/segment_fetcher.h"
 #include "core/data_node/store/volumes.h"
 
@@ -69,6 +70,7 @@ struct Context {
   WorkQueue<Suspect>* suspects = nullptr;
   BlockCache* cache = nullptr;
   SegmentFetcher* fetcher = nullptr;
+  PendingUploader* pending = nullptr;
   Drainer* drainer = nullptr;
   FilePrefetcher* prefetcher = nullptr;
 

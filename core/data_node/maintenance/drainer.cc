@@ -312,6 +312,8 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
     JFS_RETURN_IF_ERROR(
         DisposeOfReplica(context_, master_state, known, /*needs_room=*/false, &*claim));
   if (!claim->header().has_value()) return absl::OkStatus();
+  if (!needed && known.pending_from.has_value())
+    return Obstacle(IsWithin(kPollsToFinish), "its object is not in the block store yet");
   if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
       stamp >= known.block.generation_stamp) {
     // Most captures are stored before it is worth asking.

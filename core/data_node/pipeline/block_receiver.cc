@@ -18,6 +18,10 @@ constexpr Duration kHeartbeatsPerTimeout = 12;
 // How often a server of a fan-out writer asks whether another one has stored the block.
 constexpr Duration kFirstFanOutPause = 5 * kMillisecond, kLongestFanOutPause = 500 * kMillisecond;
 
+// An append repeats the bytes of pending objects, so a quick series must wait for the store at
+// times.
+constexpr uint64_t kMostRepeatedBytes = 8 << 10;
+
 bool AllOk(const Ack& ack) {
   return std::all_of(ack.replies.begin(), ack.replies.end(),
                      [](AckStatus status) { return status == AckStatus::kOk; });
@@ -136,6 +140,7 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
   }
   std::string computed;
   if (packet.sums.empty()) packet.sums = computed = SumsOf(operation_.sums, packet.data);
+  flushed_ = flushed_ || (!packet.data.empty() && packet.offset < block_.bytes);
   Addition addition;
   switch (AddPacket(operation_.sums, packet, &block_, &addition)) {
     case PacketError::kNone:
@@ -308,6 +313,7 @@ absl::Status BlockReceiver::FollowVerdict() {
     const Ack ack{kVerdictSequence, {AckStatusOf(stored)}};
     (void)upstream_->SendAcks({&ack, 1});
   }
+  if (verdict == Verdict::kPending) pending_object_.emplace();
   if (stored.ok()) DropReplicas();
   return stored;
 }
@@ -322,6 +328,7 @@ size_t BlockReceiver::FindRank() {
     const auto place = std::find(writers.begin(), writers.end(), server_);
     // Without writers, the block is stored already, or the masters are away.
     rank_ = writers.empty() ? 1 : static_cast<size_t>(place - writers.begin());
+    fans_out_ = writers.size() != 1;
   }
   return *rank_;
 }
@@ -343,7 +350,38 @@ absl::Status BlockReceiver::AwaitOrStore() {
     SendHeartbeat();
     if (context_.env->Now() >= end || !context_.tasks->Sleep(pause)) break;
   }
+  if (MayStorePending()) {
+    JFS_ASSIGN_OR_RETURN(const bool taken, StorePendingObject());
+    if (taken) return absl::OkStatus();
+  }
   return Store();
+}
+
+// A recovery to a moment at which the block was open finds its synced bytes only in the store.
+// After a pipeline recovery, this server cannot know whether there are any.
+bool BlockReceiver::MayStorePending() const {
+  const WriteRequest& request = operation_.request;
+  const bool began_here =
+      request.stage == WriteStage::kCreate || request.stage == WriteStage::kAppend;
+  return began_here && !synced_ && !flushed_ && !(operation_.may_fan_out() && fans_out_) &&
+         block_.local_bytes() > 0 &&
+         ObjectBytes(block_.local_bytes()) <= ns::kMaxPendingObjectBytes &&
+         request.min_bytes <= block_.prefix.bytes + kMostRepeatedBytes &&
+         context_.masters->last_master_state().Owns(block_.generation_stamp) &&
+         context_.pending->MayOffer(*volume_);
+}
+
+absl::StatusOr<bool> BlockReceiver::StorePendingObject() {
+  StorePending call{{block_.file_id, block_.id, block_.generation_stamp, {}}, operation_.client};
+  JFS_ASSIGN_OR_RETURN(call.object, uploader_.Assemble(block_, &call.contents));
+  MasterState master_state;
+  const absl::Status told = context_.masters->Ask<std::monostate>(call, &master_state).status();
+  if (absl::IsFailedPrecondition(told)) return false;
+  JFS_RETURN_IF_ERROR(told);
+  JFS_RETURN_IF_ERROR(CheckMayEnd(context_, master_state, block_));
+  context_.env->Count(Event::kObjectPending, 1);
+  pending_object_ = {master_state.cluster(), call.object.stamp, std::move(call.contents)};
+  return true;
 }
 
 absl::Status BlockReceiver::Store() {
@@ -368,19 +406,48 @@ absl::Status BlockReceiver::Delegate(absl::Status failure) {
   return stored ? absl::OkStatus() : failure;
 }
 
+void BlockReceiver::SendVerdict(Verdict verdict) {
+  if (downstream_ != nullptr && !downstream_lost_) (void)downstream_->SendVerdict(verdict);
+}
+
+// Closing must not make synced bytes less durable, so the replica waits for the mirror and the next
+// cleanup. But an outage of the mirror must not fill the disk.
+bool BlockReceiver::AwaitsMirror(const ReplicaMap::Claim& claim) const {
+  return (synced_ || inherits_sync_) &&
+         context_.masters->last_master_state().MirrorLacks(block_.generation_stamp) &&
+         claim.HasSpareRoom();
+}
+
 void BlockReceiver::DropReplicas() {
   uploader_.Abandon();
-  if (downstream_ != nullptr && !downstream_lost_) (void)downstream_->SendVerdict(Verdict::kStored);
+  SendVerdict(pending_object_.has_value() ? Verdict::kPending : Verdict::kStored);
   // The next append waits for the claim, and then finds the block in the cache.
   claim_->EndInterrupts();
-  // Closing must not make synced bytes less durable, so the replica waits for the mirror and the
-  // next cleanup. But an outage of the mirror must not fill the disk.
-  if (synced_ && context_.masters->last_master_state().MirrorLacks(block_.generation_stamp) &&
-      claim_->HasSpareRoom()) {
-    return;
-  }
+  if (!pending_object_.has_value() && AwaitsMirror(*claim_)) return;
   CacheReplica(context_, volume_, claim_->files(), block_);
-  claim_->Remove(block_.bytes);
+  if (!pending_object_.has_value()) claim_->Remove(block_.bytes);
+}
+
+// After any failure, the replica stays until a cleanup hears that the object is stored.
+void BlockReceiver::SettlePendingObject() {
+  if (!pending_object_.has_value()) return;
+  if (operation_.forwarded) {
+    if (upstream_->AwaitVerdict(context_.options.pipeline_timeout).value_or(Verdict::kPending) !=
+        Verdict::kStored)
+      return;
+  } else if (const absl::Status stored = context_.pending->Upload(
+                 pending_object_->cluster, volume_, {block_.id, pending_object_->stamp},
+                 pending_object_->contents);
+             !stored.ok()) {
+    return context_.env->Log(Env::Severity::kWarning,
+                             Concat("block ", block_.id, " stays pending: ", stored.message()));
+  }
+  SendVerdict(Verdict::kStored);
+  // Another writer may have gone on with it.
+  std::optional<ReplicaMap::Claim> claim = context_.replicas->TakeIdle(block_);
+  if (claim.has_value() && claim->header().value_or(OpenBlock()).bytes == block_.bytes &&
+      !AwaitsMirror(*claim))
+    claim->Remove(block_.bytes);
 }
 
 }  // namespace jfs::blocks

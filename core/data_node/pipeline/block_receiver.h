@@ -20,9 +20,10 @@ namespace jfs::blocks {
 //   - A packet is acknowledged when this server and all downstream have its bytes in their files,
 //     and durably if it asks for that. Only then do readers see them.
 //   - The first server acknowledges the last packet when the block is in the store, and the masters
-//     know its object. So a closed file never depends on a data server.
-//   - The others keep their replicas until they hear that. If the first one's is corrupt, the next
-//     one stores the block.
+//     know its object. A small block that was not flushed may go to the masters instead, as a
+//     pending object. So a closed file never depends on a data server.
+//   - All keep their replicas until the store has the object. If the first one's is corrupt, the
+//     next one stores the block.
 //
 // For one thread. The arguments must outlive it.
 class BlockReceiver {
@@ -34,17 +35,27 @@ class BlockReceiver {
                 Upstream* upstream, std::unique_ptr<Downstream> downstream);
 
   // Says that the replica replaces one which was waiting for the mirror, so it must wait, too.
-  void InheritSync() { synced_ = true; }
+  void InheritSync() { inherits_sync_ = true; }
   // Receives packets up to the last one, and ends the block. The operation has been accepted.
   absl::Status Receive();
   // Ends a block that has all its bytes already, and answers the operation.
   absl::Status Close();
+  // If the block has ended with a pending object, this uploads it or waits for that, and removes
+  // the replica. REQUIRES: the claim has been given back, so that no append waits.
+  void SettlePendingObject();
 
  private:
   // A packet that waits for its acknowledgement.
   struct Pending {
     int64_t sequence = 0;
     uint64_t bytes = 0;  // of the block, with this packet
+  };
+
+  // Only the server that has stored it knows more than that there is one.
+  struct PendingObject {
+    Owner cluster = {};
+    uint64_t stamp = 0;
+    std::string contents = {};
   };
 
   absl::Status AwaitPacket(Packet* packet);
@@ -71,9 +82,14 @@ class BlockReceiver {
   size_t FindRank();
   absl::Status AwaitOrStore();
   absl::Status Store();
+  bool MayStorePending() const;
+  // Returns false if the masters do not take the object.
+  absl::StatusOr<bool> StorePendingObject();
   // Lets the next server store the block, if `failure` is about this replica.
   absl::Status Delegate(absl::Status failure);
   void DropReplicas();
+  void SendVerdict(Verdict verdict);
+  bool AwaitsMirror(const ReplicaMap::Claim& claim) const;
 
   const Context& context_;
   const std::string& server_;
@@ -85,6 +101,10 @@ class BlockReceiver {
   bool downstream_lost_ = false;
   std::optional<Ack> restart_notice_;  // why it is lost, if that was planned
   bool synced_ = false;                // the writer has asked for that
+  bool flushed_ = false;               // it has repeated the end of a packet
+  bool inherits_sync_ = false;
+  bool fans_out_ = true;  // as far as FindRank knows
+  std::optional<PendingObject> pending_object_;
   ReplicaUploader uploader_;
   std::optional<Owner> confirmed_by_;  // a later cluster that has the block open, too
   std::optional<size_t> rank_;

@@ -22,6 +22,13 @@ void DescribeSums(const SumFormat& format, std::string_view sums, ns::Object* ob
     std::ranges::copy(*md5, object->sums_md5.emplace().begin());
 }
 
+Footer FullFooterOf(const OpenBlock& block, uint64_t stamp) {
+  Footer footer = FooterOf(block, stamp);
+  footer.generation_stamp = block.generation_stamp;
+  footer.file_tag = FileTagOf(block.file_id);
+  return footer;
+}
+
 }  // namespace
 
 absl::Status ReplicaUploader::Start(const OpenBlock& block) {
@@ -53,21 +60,48 @@ absl::Status ReplicaUploader::Complete(const Footer& footer, std::string* sums) 
 absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
   if (block.local_bytes() == 0) return ns::Object();
   JFS_RETURN_IF_ERROR(Start(block));
-  Footer footer = FooterOf(block, stamp_);
-  footer.generation_stamp = block.generation_stamp;
-  footer.file_tag = FileTagOf(block.file_id);
+  const Footer footer = FullFooterOf(block, stamp_);
   std::string sums;
   const absl::Status stored = Complete(footer, &sums);
   upload_.reset();
-  if (absl::IsDataLoss(stored)) {
+  if (stored.ok()) context_.env->Count(Event::kBlockStored, 1);
+  return Conclude(block, footer, sums, stored);
+}
+
+absl::Status ReplicaUploader::Read(const Footer& footer, std::string* contents) const {
+  const ReplicaFiles& files = claim_->files();
+  contents->resize(ObjectBytes(footer.bytes) - kFooterBytes);
+  absl::Status read = files.Read(footer.prefix.bytes, footer.bytes, contents->data());
+  read.Update(files.ReadSums(footer.prefix.bytes / kChunkBytes, ChunksOf(footer.bytes),
+                             contents->data() + footer.bytes));
+  if (!read.ok()) return absl::DataLossError(read.message());
+  *contents += EncodeFooter(footer);
+  if (VerifyObject(*contents).has_value()) return absl::OkStatus();
+  return absl::DataLossError("its bytes are not those that the writer has sent");
+}
+
+absl::StatusOr<ns::Object> ReplicaUploader::Assemble(const OpenBlock& block,
+                                                     std::string* contents) {
+  JFS_ASSIGN_OR_RETURN(const uint64_t stamp, context_.masters->TakeStamp());
+  const Footer footer = FullFooterOf(block, stamp);
+  const absl::Status read = Read(footer, contents);
+  return Conclude(
+      block, footer,
+      std::string_view(*contents).substr(footer.bytes, ChunksOf(footer.bytes) * kSumBytes), read);
+}
+
+absl::StatusOr<ns::Object> ReplicaUploader::Conclude(const OpenBlock& block, const Footer& footer,
+                                                     std::string_view sums,
+                                                     const absl::Status& result) {
+  if (absl::IsDataLoss(result)) {
     context_.env->Count(Event::kReplicaCorrupt, 1);
     context_.env->Log(Env::Severity::kError, Concat("the replica of block ", block.id,
-                                                    " cannot be stored: ", stored.message()));
+                                                    " cannot be stored: ", result.message()));
     claim_->Recheck();
   }
-  JFS_RETURN_IF_ERROR(stored);
-  context_.env->Count(Event::kBlockStored, 1);
-  ns::Object object{volume_->number(), stamp_, block.bytes, block.crc32c, block.prefix.bytes};
+  JFS_RETURN_IF_ERROR(result);
+  ns::Object object{volume_->number(), footer.id.stamp, block.bytes, block.crc32c,
+                    block.prefix.bytes};
   DescribeSums(block.format, sums, &object);
   return object;
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -32,12 +33,18 @@ class ReplicaUploader {
   // compared with the writer's checksums on their way. DataLoss: this replica is corrupt or cannot
   // be read, and another one has to be stored.
   absl::StatusOr<ns::Object> Finish(const OpenBlock& block);
+  // Like Finish, but the object goes to *contents instead of the store. REQUIRES: it is not empty.
+  absl::StatusOr<ns::Object> Assemble(const OpenBlock& block, std::string* contents);
   // Gives up what Advance has begun.
   void Abandon() { upload_.reset(); }
 
  private:
   absl::Status Start(const OpenBlock& block);
   absl::Status Complete(const Footer& footer, std::string* sums);
+  absl::Status Read(const Footer& footer, std::string* contents) const;
+  // Returns the extent, unless `result` is an error.
+  absl::StatusOr<ns::Object> Conclude(const OpenBlock& block, const Footer& footer,
+                                      std::string_view sums, const absl::Status& result);
 
   const Context& context_;
   ReplicaMap::Claim* const claim_;

@@ -82,6 +82,16 @@ absl::StatusOr<bool> MasterLink::IsWriterOf(const MasterState& master_state,
   return WasHandedOut(stamp, list);
 }
 
+absl::StatusOr<std::string> MasterLink::ReadPendingObject(const ObjectId& id) {
+  absl::StatusOr<ns::PendingObject> object =
+      Ask<ns::PendingObject>(ns::ReadPendingObject{{id.block, id.stamp}});
+  if (absl::IsFailedPrecondition(object.status())) return "";  // the leader runs 0.4.0
+  JFS_RETURN_IF_ERROR(object.status());
+  if (!object->contents.empty() && VerifyObject(object->contents).value_or(Footer()).id != id)
+    return absl::UnavailableError("a pending object has arrived with wrong checksums");
+  return std::move(object->contents);
+}
+
 absl::StatusOr<std::vector<ns::Capture>> MasterLink::ListCapturesOf(ns::BlockId block) {
   std::vector<ns::Capture> captures;
   ns::ListCaptures query = ListCapturesFrom(block);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "core/blocks/authority.h"
 #include "core/blocks/env.h"
 #include "core/blocks/master_protocol.h"
+#include "core/blocks/object_format.h"
 
 namespace jfs::blocks {
 
@@ -78,6 +80,9 @@ class MasterLink {
                                   uint64_t stamp);
   // Returns the captures of a block that are not stored yet.
   absl::StatusOr<std::vector<ns::Capture>> ListCapturesOf(ns::BlockId block);
+
+  // Returns the verified contents of a pending object, or an empty text if it is not pending.
+  absl::StatusOr<std::string> ReadPendingObject(const ObjectId& id);
 
   // Returns a number for a new object. No other object ever gets the same one. With `fresh`, it is
   // above all stamps that were handed out before this call.

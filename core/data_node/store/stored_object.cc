@@ -15,7 +15,8 @@ namespace jfs::blocks {
 namespace {
 
 absl::Status ReadRange(const StoredObject& stored, uint64_t offset, std::string* to) {
-  absl::Status status = stored.volume->store().Read(stored.name(), offset, to->size(), to->data());
+  absl::Status status = stored.volume->ReadObject({stored.block, stored.extent.stamp},
+                                                  ObjectBytes(stored.extent.bytes()), offset, to);
   if (!status.ok()) stored.volume->NoteFailedRead();
   // The masters know how long the object is.
   if (absl::IsOutOfRange(status)) return absl::DataLossError(status.message());
@@ -71,8 +72,8 @@ CacheKey StoredObject::key() const {
 }
 
 absl::Status StoredObject::VerifySize() const {
-  JFS_ASSIGN_OR_RETURN(const uint64_t size, volume->store().SizeOf(name()));
   const uint64_t expected = ObjectBytes(extent.bytes());
+  JFS_ASSIGN_OR_RETURN(const uint64_t size, volume->SizeOfObject({block, extent.stamp}, expected));
   if (size == expected) return absl::OkStatus();
   return absl::DataLossError(Concat("it has ", size, " bytes instead of ", expected));
 }

@@ -41,6 +41,37 @@ Volume::Volume(Env* env, MasterLink* masters, const ns::VolumeInfo& info, StoreC
       cluster_markers_(config_.store.get(), NameInVolume(id_, "charter/")),
       monitor_(env->NewMonitor()) {}
 
+absl::StatusOr<std::string> Volume::AskStoreOrMasters(
+    const ObjectId& id, uint64_t object_bytes, absl::FunctionRef<absl::Status()> ask_store) const {
+  absl::Status asked = ask_store();
+  if (absl::IsNotFound(asked) && object_bytes <= ns::kMaxPendingObjectBytes) {
+    absl::StatusOr<std::string> pending = masters_->ReadPendingObject(id);
+    if (!pending.ok() || !pending->empty()) return pending;
+    // It may have been uploaded in between.
+    asked = ask_store();
+  }
+  JFS_RETURN_IF_ERROR(asked);
+  return "";
+}
+
+absl::Status Volume::ReadObject(const ObjectId& id, uint64_t object_bytes, uint64_t offset,
+                                std::string* to) const {
+  const auto read = [&] { return store().Read(NameOf(id), offset, to->size(), to->data()); };
+  JFS_ASSIGN_OR_RETURN(const std::string pending, AskStoreOrMasters(id, object_bytes, read));
+  if (pending.empty()) return absl::OkStatus();
+  if (pending.size() < offset + to->size())
+    return absl::OutOfRangeError(Concat("the pending object ", NameOf(id), " is too short"));
+  pending.copy(to->data(), to->size(), offset);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<uint64_t> Volume::SizeOfObject(const ObjectId& id, uint64_t object_bytes) const {
+  absl::StatusOr<uint64_t> size;
+  const auto ask = [&] { return (size = store().SizeOf(NameOf(id))).status(); };
+  JFS_ASSIGN_OR_RETURN(const std::string pending, AskStoreOrMasters(id, object_bytes, ask));
+  return pending.empty() ? *size : pending.size();
+}
+
 VolumeStatus Volume::status() const {
   const MonitorLock lock(*monitor_);
   return {number_, read_error_.ok(), write_error_.ok(), role_, claims_, marker_position_};
@@ -66,6 +97,11 @@ void Volume::NoteFailedRead() {
 bool Volume::IsCalm() const {
   const MonitorLock lock(*monitor_);
   return role_ == StoreRole::kOwner && !read_failed_ && read_error_.ok() && write_error_.ok();
+}
+
+bool Volume::IsWritableOwner() const {
+  const MonitorLock lock(*monitor_);
+  return role_ == StoreRole::kOwner && read_error_.ok() && write_error_.ok();
 }
 
 // Without an underscore, which only the names of blocks have.

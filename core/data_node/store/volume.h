@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 
 #include "core/blocks/env.h"
@@ -47,6 +48,12 @@ class Volume {
   ObjectStore& store() const { return *config_.store; }
   std::string NameOf(const ObjectId& object) const { return ObjectName(id_, object); }
 
+  // As ObjectStore::Read and SizeOf, but a pending object comes from the masters. `object_bytes` is
+  // the size that it should have.
+  absl::Status ReadObject(const ObjectId& id, uint64_t object_bytes, uint64_t offset,
+                          std::string* to) const;
+  absl::StatusOr<uint64_t> SizeOfObject(const ObjectId& id, uint64_t object_bytes) const;
+
   VolumeStatus status() const;
   // Returns what is wrong with the store, or an empty text.
   std::string problem() const;
@@ -55,6 +62,8 @@ class Volume {
   void NoteFailedRead();
   // Returns whether the cluster owns the volume, and nothing has failed since the last Refresh.
   bool IsCalm() const;
+  // Returns whether the cluster owns the volume, and its last write has worked.
+  bool IsWritableOwner() const;
 
   // Checks that the store works, and reads the owner markers. One thread at a time may call these.
   void Refresh();
@@ -76,6 +85,10 @@ class Volume {
   void AbortAbandonedUploads();
 
  private:
+  // Calls `ask_store`. Returns the object if the store lacks it and the masters have it, and an
+  // empty text after a success.
+  absl::StatusOr<std::string> AskStoreOrMasters(const ObjectId& id, uint64_t object_bytes,
+                                                absl::FunctionRef<absl::Status()> ask_store) const;
   absl::Status ReadOwners();
   absl::Status AddOwner(const Owner& self);
   void ProbeWrites();

@@ -47,7 +47,7 @@ enum class TransferStatus : uint8_t {
   kErrorInvalid = 3,
   kErrorExists = 4,
   kErrorAccessToken = 5,
-  kChecksumOk = 6,  // only from clients
+  kChecksumOk = 6,  // from readers, and as a verdict
   kErrorUnsupported = 7,
   kRestart = 8,  // the server will be back in some seconds
 };

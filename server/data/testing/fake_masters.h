@@ -111,6 +111,7 @@ class FakeMasters : public rpc::CallHandler {
   ns::Value Do(const ns::ListUsedObjects& call);
   static ns::Value Do(const auto& /*call*/) { return {}; }
   static ns::Value Do(const blocks::PlanPrefetch& /*call*/) { return ns::NextFiles{}; }
+  static ns::Value Do(const ns::ReadPendingObject& /*call*/) { return ns::PendingObject{}; }
   static ns::Value Do(const ns::ListBlockFaults& /*call*/) { return ns::BlockFaults{}; }
 
   std::unique_ptr<net::EventLoop> loop_;

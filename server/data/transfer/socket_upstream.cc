@@ -1,5 +1,6 @@
 #include "server/data/transfer/socket_upstream.h"
 
+#include <iterator>
 #include <vector>
 
 #include "absl/strings/numbers.h"
@@ -16,6 +17,10 @@ namespace {
 
 using transfer::Connection;
 using transfer::TransferStatus;
+
+// By blocks::Verdict.
+constexpr TransferStatus kVerdictStatuses[] = {
+    TransferStatus::kSuccess, TransferStatus::kErrorChecksum, TransferStatus::kChecksumOk};
 
 // Packets that have arrived together are forwarded with one system call, so that the next server
 // also writes and acknowledges them together.
@@ -56,9 +61,7 @@ class SocketDownstream final : public blocks::Downstream {
 
   absl::Status SendVerdict(blocks::Verdict verdict) override {
     std::string bytes;
-    const bool stored = verdict == blocks::Verdict::kStored;
-    transfer::AppendReadStatus(stored ? TransferStatus::kSuccess : TransferStatus::kErrorChecksum,
-                               &bytes);
+    transfer::AppendReadStatus(kVerdictStatuses[static_cast<size_t>(verdict)], &bytes);
     return connection_->Send(bytes);
   }
 
@@ -186,8 +189,9 @@ absl::Status SocketUpstream::SendAcks(std::span<const blocks::Ack> acks) {
 
 absl::StatusOr<blocks::Verdict> SocketUpstream::AwaitVerdict(Duration timeout) {
   JFS_ASSIGN_OR_RETURN(const TransferStatus status, stream_->AwaitStatus(timeout));
-  if (status == TransferStatus::kSuccess) return blocks::Verdict::kStored;
-  if (status == TransferStatus::kErrorChecksum) return blocks::Verdict::kStoreIt;
+  for (size_t verdict = 0; verdict < std::size(kVerdictStatuses); ++verdict) {
+    if (status == kVerdictStatuses[verdict]) return static_cast<blocks::Verdict>(verdict);
+  }
   return absl::InvalidArgumentError("the server upstream has sent no verdict");
 }
 

@@ -1,3 +1,4 @@
+#include "core/base/hash.h"
 #include "core/data_node/write_setup.h"
 #include "server/data/transfer/operations.h"
 #include "server/data/transfer/socket_upstream.h"
@@ -42,7 +43,8 @@ blocks::WriteOperation OperationOf(const transfer::WriteBlock& request,
           .size_hint = request.size_hint,
           .targets = request.targets.size(),
           .forwarded = request.forwarded,
-          .target_id = request.target_id};
+          .target_id = request.target_id,
+          .client = Hash64(request.client_name)};
 }
 
 }  // namespace

@@ -79,6 +79,19 @@ absl::Status ReadBlockTimers(const daemon::ConfigReader& reader,
   return absl::OkStatus();
 }
 
+// A secured cluster may protect its data transfer, which file data in RPCs and in the log would
+// evade.
+absl::Status ReadPendingBudget(const daemon::ConfigReader& reader, Config* out) {
+  constexpr char kRate[] = "namespace.pending-objects.bytes-per-second";
+  uint64_t& rate = out->block_manager.pending_bytes_per_second;
+  if (reader.Has(kRate)) return reader.Number(kRate, &rate);
+  const SecurityConfig& security = out->security;
+  if (security.kerberos.has_value() && (security.kerberos->protections != security::kPrivacy ||
+                                        security.peer_tls != net::TlsMode::kOnly))
+    rate = 0;
+  return absl::OkStatus();
+}
+
 absl::Status ReadMasters(const daemon::ConfigReader& reader, Config* out) {
   const std::string text = reader.Text(kInitialConf);
   if (text.empty()) {
@@ -429,6 +442,7 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_RETURN_IF_ERROR(ReadStaticGroups(reader, &out));
   JFS_ASSIGN_OR_RETURN(out.security,
                        ReadSecurityConfig(reader, hosts, out.backend != Backend::kOts));
+  JFS_RETURN_IF_ERROR(ReadPendingBudget(reader, &out));
   out.superuser_group = reader.Text("dfs.permissions.superusergroup");
   JFS_RETURN_IF_ERROR(
       reader.Choice("namespace.log.writer", {"auto", "io_uring", "thread"}, &out.log_writer));

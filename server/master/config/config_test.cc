@@ -66,6 +66,22 @@ TEST(Config, TimersOfBlocks) {
   EXPECT_EQ(read(old_key + "namespace.gc.delay-seconds=2\n").gc_delay, 2 * kSecond);
 }
 
+TEST(Config, ASecuredClusterSendsFileDataOnlyOverEncryptedConnections) {
+  const auto rate = [](const std::string& more) {
+    return Read(kOne + more).value().block_manager.pending_bytes_per_second;
+  };
+  const std::string kerberos =
+      "hadoop.security.authentication=kerberos\ndfs.namenode.kerberos.principal=nn/_HOST@EMR\n"
+      "dfs.namenode.keytab.file=/k\n";
+  const std::string privacy = "hadoop.rpc.protection=privacy\n";
+  const std::string tls = "namespace.peer.secret-file=/s\n";
+  EXPECT_EQ(rate(""), 8u << 20);
+  EXPECT_EQ(rate(kerberos + privacy), 0u);
+  EXPECT_EQ(rate(kerberos + tls), 0u);
+  EXPECT_EQ(rate(kerberos + privacy + tls), 8u << 20);
+  EXPECT_EQ(rate(kerberos + "namespace.pending-objects.bytes-per-second=100000\n"), 100'000u);
+}
+
 TEST(Config, MirrorInABucket) {
   const std::string uri = "namespace.mirror.uri=s3://bucket/dir\n";
   const auto read = [&](const std::string& more) { return Read(kOne + uri + more).value().mirror; };

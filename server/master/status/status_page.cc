@@ -253,6 +253,13 @@ void DescribeBlocks(const ns::Namespace::FaultCounts& faults, const BlockCensus:
         static_cast<double>(faults.incomplete));
 }
 
+void DescribePendingObjects(const ns::PendingObjects& pending, StatusSnapshot* out) {
+  Gauge(out, "jfs_pending_objects", "Small objects that the masters keep until they are uploaded.",
+        static_cast<double>(pending.all().size()));
+  Gauge(out, "jfs_pending_object_bytes", "Bytes of those objects.",
+        static_cast<double>(pending.bytes()));
+}
+
 void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistry& servers,
                      StatusSnapshot* out) {
   StatusTable table{.name = "volumes", .columns = {"number", "uri", "role", "store"}};
@@ -365,6 +372,7 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   if (sources.state != nullptr) {
     DescribeBlocks(sources.state->block_faults(), sources.census, out.get());
     DescribeFsSnapshots(*sources.state, sources.census, out.get());
+    DescribePendingObjects(sources.state->pending_objects(), out.get());
   }
   if (sources.peers != nullptr) DescribePeers(sources, out.get());
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
