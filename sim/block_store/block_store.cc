@@ -57,6 +57,7 @@ void BlockStore::Record(const std::string& name, const std::string* bytes) {
     return;
   }
   ++writes_;
+  if (!offered_.empty()) offered_.erase(blocks::VerifyObject(*bytes).value_or(blocks::Footer()).id);
   if (deleted_.contains(name)) probes_->Hit(Probe::kPutsAfterDelete);
   const auto [at, added] = objects_.emplace(name, *bytes);
   if (!added) probes_->Hit(Probe::kPutsRepeated);

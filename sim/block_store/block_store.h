@@ -89,6 +89,17 @@ class BlockStore {
   const std::map<std::string, std::string>& objects() const { return objects_; }
   // Returns the name and the bytes of an object of any volume, or null.
   const std::pair<const std::string, std::string>* FindObject(const blocks::ObjectId& id) const;
+  // An object that a data server has sent to the masters, and that has never been in this store.
+  struct Offered {
+    std::string contents;
+    Micros since = {};
+    bool awaited = false;  // they have taken it, and no other writer has asked for its block since
+  };
+  std::map<blocks::ObjectId, Offered>& offered() { return offered_; }
+  const std::map<blocks::ObjectId, Offered>& offered() const { return offered_; }
+  // Until then, the uploads of pending objects hang.
+  Micros stalled_until() const { return stalled_until_; }
+  void StallUntil(Micros until) { stalled_until_ = until; }
   uint64_t writes() const { return writes_; }  // of objects, so far
   bool WasDeleted(const std::string& name) const { return deleted_.contains(name); }
   // `watcher` gets the bytes of each object right after its deletion.
@@ -106,12 +117,13 @@ class BlockStore {
   World* world_;
   Probes* probes_;
   BlockStoreOptions options_;
-  Micros full_until_;
+  Micros full_until_, stalled_until_;
   bool down_ = false;
   uint64_t writes_ = 0;
   std::function<void(const std::string&)> on_delete_;
   std::string uri_;
   std::map<std::string, std::string> objects_;
+  std::map<blocks::ObjectId, Offered> offered_;
   std::set<std::string> deleted_;  // all names that ever were
   std::unique_ptr<BucketSite> bucket_;
   std::unique_ptr<FileSystem> files_;

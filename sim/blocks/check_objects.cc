@@ -21,7 +21,8 @@ namespace {
 // `writing`: the block is being written, or was when its file was deleted. So its object has only
 // what it had before.
 void CheckBlock(const ns::Block& block, bool writing, std::string_view whose,
-                const std::string& volume_id, const BlockStore& store) {
+                const std::string& volume_id, const BlockStore& store,
+                const std::map<blocks::ObjectId, ns::PendingObject>& pending) {
   std::string content;  // of the block, as the extents so far have it
   for (const ns::Extent& extent : block.object.extents()) {
     const blocks::ObjectId id{block.id, extent.stamp};
@@ -30,8 +31,8 @@ void CheckBlock(const ns::Block& block, bool writing, std::string_view whose,
               Concat("block ", block.id, " of ", whose, " with stamp ", id.stamp, ": ", what));
     };
     const auto found = store.objects().find(blocks::ObjectName(volume_id, id));
-    if (found == store.objects().end()) fail("its object is gone");
-    const std::string_view object = found->second;
+    if (found == store.objects().end() && !pending.contains(id)) fail("its object is gone");
+    const std::string_view object = pending.contains(id) ? pending.at(id).contents : found->second;
     const uint64_t bytes = extent.bytes();
     if (object.size() != blocks::ObjectBytes(bytes)) fail("its object has another size");
     const std::optional<blocks::Footer> footer =
@@ -70,6 +71,7 @@ struct Contents {
   std::map<uint32_t, std::string> volumes;  // their ids
   std::vector<Stored> stored;
   std::vector<Dead> dead;
+  std::map<blocks::ObjectId, ns::PendingObject> pending;
   std::set<ns::BlockId> written;  // blocks that are being written
   std::set<ns::InodeId> files;    // without those that are deleted, and still have rows
 };
@@ -88,6 +90,7 @@ Contents ReadContents(const kv::MemoryStore::Map& rows) {
     ns::VolumeRecord volume;
     ns::DeadObjectId id;
     ns::DeadObjectRecord death;
+    ns::PendingObjectId pending;
     if (ns::ParseBlockKey(key, &inode, &number) && ns::DecodeRecord(value, &block)) {
       add(block, inode);
     } else if (ns::ParseEntryKey(key, &inode, &name) && ns::DecodeRecord(value, &entry)) {
@@ -98,6 +101,11 @@ Contents ReadContents(const kv::MemoryStore::Map& rows) {
       contents.volumes.emplace(number, volume.id);
     } else if (ns::ParseDeadObjectKey(key, &id) && ns::DecodeRecord(value, &death)) {
       contents.dead.push_back({id, death.volume});
+    } else if (ns::ParsePendingKey(key, ns::Prefix::kPendingDeath, &pending) &&
+               ns::DecodeRecord(value, &death)) {
+      contents.dead.push_back({{UINT64_MAX, pending.block, pending.stamp}, death.volume});
+    } else if (ns::ParsePendingKey(key, ns::Prefix::kPendingObject, &pending)) {
+      ns::DecodeRecord(value, &contents.pending[{pending.block, pending.stamp}]);
     }
   }
   return contents;
@@ -136,7 +144,7 @@ NamedObjects CheckObjects(std::string_view whose, const kv::MemoryStore::Map& ro
   for (const auto& [block, file] : contents.stored) {
     const std::string& volume = FindVolume(contents, block.object.volume, block.id);
     const bool writing = contents.written.contains(block.id) || !contents.files.contains(file);
-    CheckBlock(block, writing, whose, volume, store);
+    CheckBlock(block, writing, whose, volume, store, contents.pending);
   }
   return NamesOf(contents);
 }

@@ -22,9 +22,9 @@ struct NamedObjects {
 // Returns the objects in these rows of a namespace.
 NamedObjects FindObjects(const kv::MemoryStore::Map& rows);
 
-// Checks that every stored block in these rows of a namespace can be read: its object exists, and
-// has the checksums of its row. Violates otherwise; `whose` says in the message which rows
-// these are. Returns the same as FindObjects.
+// Checks that every stored block in these rows of a namespace can be read: its object exists
+// or is pending in them, and has the checksums of its row. Violates otherwise; `whose` says in the
+// message which rows these are. Returns the same as FindObjects.
 NamedObjects CheckObjects(std::string_view whose, const kv::MemoryStore::Map& rows,
                           const BlockStore& store);
 

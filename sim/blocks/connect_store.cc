@@ -45,12 +45,51 @@ class ServerBucketEnv final : public BucketEnv {
   std::vector<std::shared_ptr<const std::string>> files_;  // by duplicate
 };
 
-}  // namespace
+// Holds back the uploads of pending objects, which are the only blocks that come from memory.
+class StallingStore final : public blocks::ObjectStore {
+ public:
+  StallingStore(World* world, const BlockStore* store, std::shared_ptr<blocks::ObjectStore> client)
+      : world_(world), store_(store), client_(std::move(client)) {}
 
-std::shared_ptr<blocks::ObjectStore> ConnectStore(World* world, BlockStore* store,
-                                                  const StagingDisk* disk, Threads* threads,
-                                                  DecisionKey who,
-                                                  std::function<void()> before_call) {
+  absl::Status Put(const std::string& name, std::string_view bytes) override {
+    while (world_->now() < store_->stalled_until() && blocks::VerifyObject(bytes).has_value())
+      Sleep(store_->stalled_until() - world_->now());
+    return client_->Put(name, bytes);
+  }
+
+  std::unique_ptr<Upload> StartUpload(const std::string& name,
+                                      const blocks::LocalFile& file) override {
+    return client_->StartUpload(name, file);
+  }
+  absl::Status Read(const std::string& name, uint64_t offset, uint64_t length, char* to) override {
+    return client_->Read(name, offset, length, to);
+  }
+  absl::StatusOr<uint64_t> SizeOf(const std::string& name) override {
+    return client_->SizeOf(name);
+  }
+  absl::Status Probe(const std::string& name) override { return client_->Probe(name); }
+  std::vector<absl::Status> Delete(std::span<const std::string> names) override {
+    return client_->Delete(names);
+  }
+  absl::Status List(const std::string& prefix,
+                    absl::FunctionRef<void(const std::string&, uint64_t)> found) override {
+    return client_->List(prefix, found);
+  }
+  absl::StatusOr<uint64_t> AbortAbandonedUploads(const std::string& prefix) override {
+    return client_->AbortAbandonedUploads(prefix);
+  }
+  bool IsAt(std::string_view uri) const override { return client_->IsAt(uri); }
+
+ private:
+  World* const world_;
+  const BlockStore* const store_;
+  const std::shared_ptr<blocks::ObjectStore> client_;
+};
+
+std::shared_ptr<blocks::ObjectStore> MakeClient(World* world, BlockStore* store,
+                                                const StagingDisk* disk, Threads* threads,
+                                                DecisionKey who,
+                                                std::function<void()> before_call) {
   if (store->bucket() != nullptr) {
     return std::make_shared<s3::Store>(
         std::make_unique<ServerBucketEnv>(store->bucket(), disk, threads, who,
@@ -69,6 +108,16 @@ std::shared_ptr<blocks::ObjectStore> ConnectStore(World* world, BlockStore* stor
       store->uri().substr(std::string_view("file://").size()), BlockStore::kPartBytes);
   CHECK(client->Start().ok());
   return client;
+}
+
+}  // namespace
+
+std::shared_ptr<blocks::ObjectStore> ConnectStore(World* world, BlockStore* store,
+                                                  const StagingDisk* disk, Threads* threads,
+                                                  DecisionKey who,
+                                                  std::function<void()> before_call) {
+  return std::make_shared<StallingStore>(
+      world, store, MakeClient(world, store, disk, threads, who, std::move(before_call)));
 }
 
 }  // namespace jfs::sim

@@ -24,6 +24,7 @@ std::optional<Probe> ProbeOf(blocks::Event event) {
   using enum blocks::Event;
   constexpr std::pair<blocks::Event, Probe> kEventProbes[] = {
       {kBlockStored, Probe::kBlocksStored},
+      {kObjectPending, Probe::kObjectsPending},
       {kBlockRecovered, Probe::kBlocksRecovered},
       {kOpenBlockStored, Probe::kOpenBlocksStored},
       {kChecksumError, Probe::kSumsRefused},
@@ -162,6 +163,7 @@ DataServer::DataServer(Site* site, uint64_t number)
         [this] { MayPause(Callee::kDisk); }, Concat("/staging", i));
     disks_.back().ShareDescriptorsWith(disks_.front());
     disks_.back().WatchRemovals([this](ns::BlockId block, const std::string& bytes) {
+      CheckNotAwaited(block, bytes);
       if (site_->on_removal) site_->on_removal(*this, block, bytes);
     });
     if ((number + i) % 2 == 0) disks_.back().AddForeignLostAndFound();
@@ -179,6 +181,25 @@ std::map<std::string, std::string> DataServer::Files() const {
 bool DataServer::Has(std::string_view bytes) const {
   return std::ranges::any_of(
       Files(), [&](const auto& file) { return file.second.find(bytes) != std::string::npos; });
+}
+
+void DataServer::CheckNotAwaited(ns::BlockId block, const std::string& replica) const {
+  constexpr size_t kLeastBytes = 16;  // that identify it
+  for (const auto& [id, offered] : site_->store->offered()) {
+    if (!offered.awaited || (block != 0 && id.block != block) || HasCorrupted(id.block)) continue;
+    // The replica was never synced.
+    if (lost_power_at_ >= offered.since) continue;
+    const std::string data =
+        offered.contents.substr(0, blocks::VerifyObject(offered.contents)->bytes);
+    const std::string tail = data.substr(data.size() - std::min(data.size(), kLeastBytes));
+    const auto has_it = [&](const auto& object) {
+      return object.second.find(tail) != std::string::npos;
+    };
+    if (tail.size() < kLeastBytes || replica.find(tail) == std::string::npos ||
+        std::ranges::any_of(site_->store->objects(), has_it) || (block != 0 && Has(tail)))
+      continue;
+    Violate("promise", Concat(id_, " gives up block ", id.block, ", whose object is pending"));
+  }
 }
 
 // ---- The process ----
@@ -299,6 +320,8 @@ std::unique_ptr<Pipe> DataServer::Connect(blocks::WriteOperation operation,
   if (node_ == nullptr) return std::move(near);
   site_->oracle->OnRequested(operation.request.block, id_,
                              !transfer && operation.request.stage == blocks::WriteStage::kTransfer);
+  for (auto& [id, offered] : site_->store->offered())
+    offered.awaited = offered.awaited && id.block != operation.request.block;
   operation.targets = targets.size();
   operation.token = blocks::DecodeBlockToken(blocks::EncodeBlockToken(operation.token)).value();
   const auto connection =
@@ -351,7 +374,7 @@ void DataServer::Crash(Loss loss, Duration down) {
   Trace(Concat(kTexts[static_cast<int>(loss)], " for ", down / kMillisecond, " ms"));
   site_->probes->Hit(Probe::kDataServerCrashes);
   Trouble(down);
-  lost_power_ = lost_power_ || loss != Loss::kNothing;
+  if (loss != Loss::kNothing) lost_power_at_ = Now();
   Kill();
   site_->oracle->OnRestart(id_);
   if (loss == Loss::kUnsynced) std::ranges::for_each(disks_, &StagingDisk::CutPower);
@@ -378,6 +401,9 @@ void DataServer::ReplaceMachine(Duration down) {
   };
   if (std::ranges::any_of(Files(), is_quarantined)) return Crash(Loss::kNothing, down);
   // The oracle hears of no loss, so it goes on demanding what this server has acknowledged.
+  for (const auto& [path, bytes] : Files()) {
+    if (path.ends_with(".data")) CheckNotAwaited(/*block=*/0, bytes);
+  }
   Trace("is replaced");
   site_->probes->Hit(Probe::kMachinesReplaced);
   Kill();
@@ -484,7 +510,7 @@ void DataServer::Count(blocks::Event event, uint64_t amount) {
     Violate("blocks", Concat("a replica on ", id_, " is corrupt, although its disk is sound"));
   }
   if (event == blocks::Event::kCacheCorrupt && !faults.Has(FaultKind::kDataDiskRot) &&
-      !faults.Has(FaultKind::kDataDiskError) && !lost_power_) {
+      !faults.Has(FaultKind::kDataDiskError) && lost_power_at_ == Micros()) {
     Violate("blocks", Concat("the cache of ", id_, " is corrupt, although its disk is sound"));
   }
   if (event == blocks::Event::kBlockRecovered && ++recoveries_counted_ > recoveries_ended_)
@@ -501,6 +527,7 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
   }
   // The object is in the store, and the masters do not hear of it for long.
   const bool reports = std::holds_alternative<ns::StoreBlock>(request.call) ||
+                       std::holds_alternative<blocks::StorePending>(request.call) ||
                        std::holds_alternative<ns::EndBlockRecovery>(request.call);
   if (reports && dice_.Fault(FaultKind::kDataServerSilent, {1, 25}, 202)) {
     const Duration delay = dice_.Between(0, 20 * kSecond);
@@ -512,8 +539,19 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
     const auto answer = masters()->Ask([&](auto& manager) { return manager.PlanCall(request); });
     return RespondToDataServer(request, answer, Now());
   };
-  JFS_ASSIGN_OR_RETURN(blocks::MasterResponse response,
-                       client_ != nullptr ? client_->Call(request) : ask_leader());
+  const auto* const offer = std::get_if<blocks::StorePending>(&request.call);
+  const blocks::ObjectId id =
+      offer != nullptr ? blocks::ObjectId{offer->block, offer->object.stamp} : blocks::ObjectId();
+  auto& offered = site_->store->offered();
+  if (offer != nullptr && offer->object.volume == 1) offered[id] = {offer->contents, Now()};
+  absl::StatusOr<blocks::MasterResponse> result =
+      client_ != nullptr ? client_->Call(request) : ask_leader();
+  if (offered.contains(id)) offered[id].awaited = result.ok();
+  if (absl::IsFailedPrecondition(result.status())) offered.erase(id);
+  JFS_ASSIGN_OR_RETURN(blocks::MasterResponse response, std::move(result));
+  if (const auto* const read = std::get_if<ns::PendingObject>(&response.value);
+      read != nullptr && !read->contents.empty())
+    site_->probes->Hit(Probe::kPendingObjectsRead);
   if (std::holds_alternative<ns::EndBlockRecovery>(request.call)) ++recoveries_ended_;
   std::visit(
       [&](const auto& call) {

@@ -153,6 +153,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   void SendHeartbeat(blocks::DataServerInfo self);
   void Kill();
   void ReplaceMachine(Duration down);
+  // Violates if a pending object needs a replica that goes. `block` is 0 if all go.
+  void CheckNotAwaited(ns::BlockId block, const std::string& replica) const;
   // Sometimes suspends the process right here, at a call of this kind.
   enum class Callee : uint8_t { kDisk, kStore, kPeer, kMasters };
   void MayPause(Callee callee);
@@ -166,11 +168,11 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::deque<StagingDisk> disks_;
   StagingDisk cache_disk_;
   std::string id_;
-  bool halted_ = false, leaving_ = false, lost_power_ = false;
+  bool halted_ = false, leaving_ = false;
   Micros drained_until_;
   uint64_t recoveries_ended_ = 0, recoveries_counted_ = 0;
   Micros started_, troubled_until_, lost_data_at_, absent_until_, misdirected_until_, fenced_until_;
-  Micros cut_off_until_;
+  Micros cut_off_until_, lost_power_at_;
   std::optional<absl::Status> stop_result_;
   std::set<ns::BlockId> corrupted_;
   MasterGroup* misdirected_ = nullptr;

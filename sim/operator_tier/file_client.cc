@@ -137,13 +137,13 @@ absl::Status FileClient::Connect(const blocks::BlockManager& manager, blocks::Wr
   return out->pipe->AwaitAnswer().status;
 }
 
-absl::Status FileClient::Send(const std::string& bytes, Output* out) {
+absl::Status FileClient::Send(const std::string& bytes, Output* out, bool sync) {
   const std::string sums = blocks::SumsOf({}, bytes);
   JFS_RETURN_IF_ERROR(out->pipe->Send({.sequence = ++out->sequence,
                                        .offset = out->block.bytes,
                                        .data = bytes,
                                        .sums = sums,
-                                       .sync = !bytes.empty(),
+                                       .sync = sync && !bytes.empty(),
                                        .last = bytes.empty()}));
   blocks::Ack ack;
   do {
@@ -167,6 +167,14 @@ absl::Status FileClient::Sync(const std::string& path, const std::string& bytes)
   out.acknowledged = site_->world->now();
   if (!sent.ok()) streams_.erase(path);
   return sent;
+}
+
+absl::Status FileClient::Write(const std::string& path, const std::string& bytes) {
+  Trace(Concat("write ", bytes.size(), " bytes to ", path));
+  JFS_ASSIGN_OR_RETURN(Output opened, Append(path));
+  JFS_RETURN_IF_ERROR(Send(bytes, &opened, /*sync=*/false));
+  streams_.emplace(path, std::move(opened));
+  return Close(path);
 }
 
 absl::Status FileClient::SyncNew(const std::string& path, const std::string& bytes) {

@@ -56,6 +56,9 @@ class FileClient {
   // Appends bytes and syncs them. It opens or creates the file if necessary, and leaves it open.
   // After an error it no longer writes the file, which may have any prefix of the bytes.
   absl::Status Sync(const std::string& path, const std::string& bytes);
+  // Appends bytes and closes the file, without a sync. After an error the file may be open, with
+  // any prefix of the bytes. REQUIRES: it is closed or absent.
+  absl::Status Write(const std::string& path, const std::string& bytes);
   // The same for a file that does not exist, without trying to append.
   absl::Status SyncNew(const std::string& path, const std::string& bytes);
   // Recovers the lease if this client does not write the file.
@@ -121,7 +124,7 @@ class FileClient {
   // Connects under a new generation stamp, and tells the masters.
   absl::Status Reconnect(blocks::WriteStage stage, Output* out) const;
   // Without bytes, it ends the block.
-  static absl::Status Send(const std::string& bytes, Output* out);
+  static absl::Status Send(const std::string& bytes, Output* out, bool sync = true);
   absl::Status AwaitClosed(const std::string& path) const;
 
   const Site* const site_;

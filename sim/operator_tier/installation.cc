@@ -31,7 +31,7 @@ Installation::Installation(World* run, Probes* counts, const Setup& chosen)
       setup(chosen),
       faults(world, probes, kKindNames[static_cast<size_t>(kind)]),
       book(world, probes, &faults, &dice, kind, setup),
-      users(&dice, &faults),
+      users(&dice, &faults, setup.unsynced),
       history(kKindNames[static_cast<size_t>(kind)]) {}
 
 void Installation::Install() {
@@ -67,6 +67,9 @@ bool Installation::Slips(const char* mistake) {
 
 void Installation::WorkAndNoteMoment() {
   promises.Check();
+  // So that the next procedure meets pending objects.
+  if (setup.unsynced && dice.Percent(50))
+    book.store().StallUntil(world->now() + dice.Between(0, 30 * kSecond));
   users.Work();
   const Micros until = faults.EndOf(Runbook::kRetention);
   book.AwaitSynced(cluster);
@@ -121,12 +124,14 @@ void Installation::LoseMasters() {
 
 Deployment* Installation::LoadMoment(const WayBack& moment, bool clone) {
   // Slots have the time of the masters' clocks.
-  const bool clocks_agree =
-      !faults.HasStruck(FaultKind::kClockRate) && !faults.HasStruck(FaultKind::kClockStep);
-  if (dice.Percent(50) && clocks_agree) {
+  const auto clocks_agree = [this] {
+    return !faults.HasStruck(FaultKind::kClockRate) && !faults.HasStruck(FaultKind::kClockStep);
+  };
+  if (dice.Percent(50) && clocks_agree()) {
     history += " by time";
     if (Deployment* const loaded = book.Load(mirror, {.time = moment.time}, clone)) return loaded;
-    if (!clock_stepped && !moment.precedes_gap) Violate("procedure", "a retained time is refused");
+    if (!clock_stepped && !moment.precedes_gap && clocks_agree())
+      Violate("procedure", "a retained time is refused");
   }
   return book.Load(mirror, {.position = moment.position.packed}, clone);
 }

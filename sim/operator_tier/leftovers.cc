@@ -16,8 +16,9 @@ namespace {
 std::string FindLeftoverRow(const Deployment& masters) {
   using enum ns::Prefix;
   const kv::MemoryStore::Map& rows = masters.rows();
-  for (const ns::Prefix prefix : {kBlock, kFilePlace, kDeadObject, kSavedRow, kKeptExtent,
-                                  kKeptNames, kKeptIndex, kCapture, kStoredCapture}) {
+  for (const ns::Prefix prefix :
+       {kBlock, kFilePlace, kDeadObject, kSavedRow, kKeptExtent, kKeptNames, kKeptIndex, kCapture,
+        kStoredCapture, kPendingObject}) {
     const auto row = rows.lower_bound(ns::PrefixOf(prefix));
     if (row != rows.end() && row->first.starts_with(ns::PrefixOf(prefix)))
       return "the row " + ns::KeyText(row->first);

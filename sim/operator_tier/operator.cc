@@ -139,7 +139,8 @@ std::vector<Procedure> ListProcedures(const Situation& situation) {
           {"restart in a loop", raft, &RestartOften},
           {"start empty masters", raft, &StartEmptyMasters},
           {"go back amid rewrites", bucket, &GoBackAmidRewrites},
-          {"fill the mirror's store", bucket && plain_store, &FillMirrorStore}};
+          {"fill the mirror's store", bucket && plain_store, &FillMirrorStore},
+          {"lose all servers", mirror, &LoseAllServers}};
 }
 
 uint64_t NumberOf(void (*perform)(Installation*)) {
@@ -178,6 +179,7 @@ Setup::Odds OddsFor(const std::optional<Aim>& aim, FaultSet enabled) {
   ChooseMirror(*aim, &odds);
   odds.migration = aim->activity == kMigration ? 100 : 0;
   odds.unfinalized = aim->procedure == NumberOf(&Finalize) ? 100 : 0;
+  if (aim->procedure == NumberOf(&LoseAllServers)) odds.unsynced = 90;
   if (aim->procedure == NumberOf(&MistypeSettings)) odds.second_volume = 60;
   if (aim->procedure == NumberOf(&LoseSecondStore) ||
       (aim->feature != 0 && kFeatures[aim->feature - 1].make == &MakeVolumeActor))

@@ -71,6 +71,10 @@ size_t Promises::CountStored(const std::string& bytes) const {
   for (const auto& [name, object] : store_->objects()) {
     if (const auto part = FindPart(bytes, object)) ranges.insert(*part);
   }
+  // Whether the masters keep these shows when a file is read.
+  for (const auto& [id, offered] : store_->offered()) {
+    if (const auto part = FindPart(bytes, offered.contents)) ranges.insert(*part);
+  }
   size_t stored = 0;
   for (const auto& [start, end] : ranges) {
     if (start <= stored) stored = std::max(stored, end);

@@ -43,7 +43,7 @@ class Promises {
 
   // Throws a Violation if bytes are gone. With `deleted`, it checks only what that object had.
   void Check(const std::string* deleted = nullptr) const;
-  // Returns how many of a block's first bytes the store has, in any extents.
+  // Returns how many of a block's first bytes the store has, or has yet to get from the masters.
   size_t CountStored(const std::string& bytes) const;
   // For a file that a forced recovery has cut short, once its servers are back. Each must still
   // have the synced bytes, unless its disk has lost them.

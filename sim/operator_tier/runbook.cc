@@ -168,6 +168,7 @@ Rack* Runbook::AddRack(Deployment* masters) {
                                         .bugs = bugs_};
   Site site{world_, probes_, &store_, nullptr, nullptr, "test", options};
   if (setup_.second_volume) site.second_store = &second_store_;
+  if (setup_.unsynced) site.cache_bytes = 1 << 20;
   racks_.emplace_back(site, masters, racks_.size());
   AwaitReady(masters);
   return &racks_.back();

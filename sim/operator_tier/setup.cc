@@ -37,6 +37,7 @@ Setup Setup::Choose(World* world, const RunConfig& config, const Odds& odds) {
   setup.tablestore = !setup.journal && choose(7, odds.tablestore, "a mirror in Tablestore");
   setup.bucket =
       !setup.journal && !setup.tablestore && choose(8, odds.bucket, "a mirror in a bucket");
+  setup.unsynced = choose(9, odds.unsynced, "writes without a sync");
   return setup;
 }
 

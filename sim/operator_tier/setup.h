@@ -16,6 +16,7 @@ struct Setup {
   struct Odds {
     uint64_t tuned = 35, dense_faults = 15, migration = 10, second_volume = 25, unfinalized = 15;
     uint64_t journal = 0, tablestore = 0, bucket = 0;
+    uint64_t unsynced = 40;
   };
 
   // `config` must outlive the result.
@@ -31,6 +32,7 @@ struct Setup {
   bool migration = false;      // production begins as the copy of an HDFS
   bool second_volume = false;  // for a second namespace
   bool unfinalized = false;    // production begins with the rules of the last release
+  bool unsynced = false;       // the store is cached, and many writes end without a sync
   bool journal = false, tablestore = false, bucket = false;  // the mirror; with none, it is drawn
 };
 

@@ -27,7 +27,7 @@ void ExpectDone(const absl::Status& status, const char* verb, const std::string&
 }  // namespace
 
 Users Users::Fork() const {
-  Users fork(dice_, faults_);
+  Users fork(dice_, faults_, skips_syncs_);
   fork.files_ = files_;
   fork.versions_ = versions_;
   return fork;
@@ -53,7 +53,8 @@ void Users::Work() {
     if (!files_.contains(path) && dice_->Percent(50))
       ConcatToNew(Concat(kFilesRoot, "/f", dice_->Between(0, 4)), path);
     if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) Truncate(path);
-    Sync(path);
+    while (skips_syncs_ && dice_->Percent(60)) Write(path);
+    if (!skips_syncs_ || !files_.contains(path) || dice_->Percent(50)) Sync(path);
     if (dice_->Percent(25)) ChangeSnapshot();
     // The next snapshot continues what this one has stored of the file.
     if (client_->Writes(path) && files_[path].in_snapshot && dice_->Percent(40)) {
@@ -112,19 +113,28 @@ void Users::ChangeSnapshot() {
   }
 }
 
-void Users::Sync(const std::string& path) {
+void Users::Sync(const std::string& path) { Append(path, /*sync=*/true); }
+
+void Users::Write(const std::string& path) {
+  Close(path);
+  Append(path, /*sync=*/false);
+}
+
+void Users::Append(const std::string& path, bool sync) {
   const auto attempt = [&] {
     const uint64_t salt = dice_->Between(0, UINT32_MAX);
     const std::string bytes = BlockContent(salt, path, 0, dice_->Between(kLeastBytes, 1200));
     versions_[path].push_back(files_[path].synced + bytes);
-    absl::Status synced = client_->Sync(path, bytes);
-    if (synced.ok()) {
-      files_[path].synced += bytes;
-      files_[path].staging = client_->StagingOf(path);
-    } else {
+    absl::Status written = sync ? client_->Sync(path, bytes) : client_->Write(path, bytes);
+    if (!written.ok()) {
       ResolveWrite(path, bytes);
+      return written;
     }
-    return synced;
+    FileRecord& file = files_[path];
+    file.synced += bytes;
+    file.staging = sync ? client_->StagingOf(path) : Staging();
+    if (!sync) file.closed_bytes = file.synced.size();
+    return written;
   };
   ExpectDone(RetryWrite(path, attempt), "write", path);
 }

@@ -35,7 +35,9 @@ using FileRecords = std::map<std::string, FileRecord>;  // by path, also in snap
 // thread.
 class Users {
  public:
-  Users(Dice* dice, const FaultPeriods* faults) : dice_(dice), faults_(faults) {}
+  // With `skips_syncs`, many writes end without one.
+  Users(Dice* dice, const FaultPeriods* faults, bool skips_syncs)
+      : dice_(dice), faults_(faults), skips_syncs_(skips_syncs) {}
   // Returns users with the same record, for a copy of the file system.
   Users Fork() const;
 
@@ -53,6 +55,8 @@ class Users {
   void Put(const std::string& path);
   // The same, but the file stays open.
   void Sync(const std::string& path);
+  // Closes it if necessary, and appends to it without a sync.
+  void Write(const std::string& path);
   // Closes a file, truncates it, and appends other bytes, unless it has been lost.
   void Rewrite(const std::string& path);
   void Delete(const std::string& path);
@@ -70,6 +74,7 @@ class Users {
   void VerifyReadOnly() const;
 
  private:
+  void Append(const std::string& path, bool sync);
   void ChangeSnapshot();
   // Returns false if faults have destroyed bytes that a snapshot needs.
   bool AwaitSnapshotsStored();
@@ -93,6 +98,7 @@ class Users {
 
   Dice* dice_;
   const FaultPeriods* faults_;
+  bool skips_syncs_;
   std::optional<FileClient> client_;
   FileRecords files_;
   std::map<std::string, std::vector<std::string>> versions_;  // of each path, ever

@@ -157,6 +157,8 @@ namespace jfs::sim {
   X(kReadersRedirected, "readers sent to a newer object")               \
   X(kCacheHits, "bytes read from a cache")                              \
   X(kBytesPrefetched, "bytes prefetched for a scan")                    \
+  X(kObjectsPending, "objects sent to the masters")                     \
+  X(kPendingObjectsRead, "pending objects read from the masters")       \
   X(kCacheEvictions, "objects evicted from a cache")                    \
   X(kCacheErrors, "errors and corruption in a cache")                   \
   X(kObjectsScrubbed, "objects scrubbed")                               \

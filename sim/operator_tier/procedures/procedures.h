@@ -39,6 +39,7 @@ void Restore(Installation* in);
 void Rescue(Installation* in);
 void Recover(Installation* in);
 void RecoverWithLag(Installation* in);
+void LoseAllServers(Installation* in);
 void RecoverInAHurry(Installation* in);
 void GoBack(Installation* in);
 void GoBackAmidRewrites(Installation* in);

@@ -85,6 +85,32 @@ void RecoverWithLag(Installation* in) {
   in->users.GoBackTo(mirrored, /*keeps_synced=*/true);
 }
 
+// Nothing is left but the store and a mirror that lags.
+void LoseAllServers(Installation* in) {
+  BlockStore& store = in->book.store();
+  // The masters take no objects for a while after an upload was late.
+  if (in->setup.unsynced && in->dice.Percent(70)) Sleep(80 * kSecond);
+  store.StallUntil(in->world->now() + 600 * kSecond);
+  const std::string log = in->OpenLog(/*partly_stored=*/false);
+  for (uint64_t left = in->dice.Between(1, 4); left > 0; --left)
+    in->users.Write(Concat(kFilesRoot, "/f", in->dice.Between(0, 4)));
+  in->book.AwaitSynced(in->cluster);
+  FileRecords mirrored = in->users.files();
+  in->cluster->SetMirrorLink(false);
+  in->users.CloseAll();
+  // Once a file is closed, its synced bytes no longer depend on data servers.
+  if (const auto closed = in->users.files().find(log);
+      closed != in->users.files().end() && closed->second.synced == mirrored[log].synced)
+    mirrored[log].staging = {};
+  in->users.Write(log);
+  in->faults.Excuse(FaultKind::kDataServerAbsent);
+  for (const auto& server : in->rack->servers()) server->Crash(DataServer::Loss::kDisk, kSecond);
+  store.StallUntil(in->world->now() + in->dice.Between(0, 1) * 60 * kSecond);
+  Recover(in);
+  in->users.GoBackTo(mirrored, /*keeps_synced=*/true);
+  in->users.CloseAll();
+}
+
 // The files of the new masters may lack a line.
 void RecoverInAHurry(Installation* in) {
   if (in->kind != MirrorKind::kBucket) return Recover(in);
