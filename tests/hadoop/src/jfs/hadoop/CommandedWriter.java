@@ -52,6 +52,12 @@ public final class CommandedWriter {
     switch (command) {
       case "create" -> streams.put(path, files.create(path));
       case "append" -> streams.put(path, files.append(path));
+      case "write" -> streams.get(path).write(HexFormat.of().parseHex(words[3]));
+      case "flush" -> streams.get(path).hflush();
+      case "mkdir" -> files.mkdirs(path);
+      case "exists" -> {
+        return files.exists(path);
+      }
       case "sync" -> {
         streams.get(path).write(HexFormat.of().parseHex(words[3]));
         streams.get(path).hsync();
