@@ -53,10 +53,12 @@ void DeleteEverything(SoloMaster* master) {
 }
 
 void AwaitGarbageCollection(const World& world, const SoloMaster& master, uint16_t lineage) {
+  // It also covers what is appended to older blocks.
+  const bool inherits_hold = master.rows().contains(ns::HoldKey(ns::kInheritedHold));
   const auto has_own_garbage = [&] {
     const NamedObjects objects = FindObjects(master.rows());
     return std::any_of(objects.dead.begin(), objects.dead.end(), [&](const auto& one) {
-      return blocks::LineageOf(one.second.stamp) == lineage;
+      return blocks::LineageOf(inherits_hold ? one.second.block : one.second.stamp) == lineage;
     });
   };
   for (int calm = 0; has_own_garbage(); calm += world.frozen() ? 1 : 0) {
