@@ -95,7 +95,8 @@ TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
       ns::UsedObjects{{{1, 2, 3, kObject}}, "next", {4}, {5}},
       ns::BlockFaults{{{1, 2, "/f", state.block, ns::BlockFault::kIncomplete}}, 3},
       ns::Captures{{{1, 2, 3, 4, state.block, 5, "a,b", 6}}, "next"},
-      Prefetch{{state}, 3}};
+      Prefetch{{state}, 3},
+      ns::PendingObject{1, "contents"}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   for (const MasterResponse::Value& value : values) {
     const MasterResponse response{ns::Position::Of(2, 9), value,

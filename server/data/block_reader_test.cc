@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <functional>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -30,6 +32,16 @@ using testing::HasSubstr;
 
 constexpr ns::BlockId kBlock = 1073741825;
 constexpr uint64_t kStamp = 9;
+
+// Answers only ns::ReadPendingObject.
+struct MastersWithObject final : blocks::Masters {
+  absl::StatusOr<blocks::MasterResponse> Call(const blocks::MasterRequest&) override {
+    const absl::StatusOr<std::string> contents = answer();
+    if (!contents.ok()) return contents.status();
+    return blocks::MasterResponse{{}, ns::PendingObject{7, *contents}};
+  }
+  std::function<absl::StatusOr<std::string>()> answer = [] { return ""; };
+};
 
 // Reads one block from both places.
 class BlockReaderTest : public testing::Test {
@@ -61,8 +73,10 @@ class BlockReaderTest : public testing::Test {
   const os::TemporaryDirectory directory_, store_;
   ThreadEnv env_;
   const std::unique_ptr<PosixDisk> disk_ = PosixDisk::Lock(directory_.path()).value();
+  MastersWithObject masters_;
+  blocks::MasterLink link_{&env_, &masters_};
   blocks::Volume volume_{&env_,
-                         /*masters=*/nullptr,
+                         &link_,
                          {.number = 7, .id = "0123456789abcdef"},
                          {.store = storage::FileStore::Create(store_.path()).value()}};
 };
@@ -135,6 +149,33 @@ TEST_F(BlockReaderTest, AWrongByteNeverGetsARightChecksum) {
       }
     }
   }
+}
+
+TEST_F(BlockReaderTest, AnObjectIsMissingOnlyIfTheMastersLackItToo) {
+  const std::string data = RandomBytes(1300, 5);
+  const ns::Object object = Store(data);
+  std::ifstream file(ObjectPath(), std::ios::binary);
+  std::string contents(std::istreambuf_iterator<char>(file), {});
+  std::filesystem::remove(ObjectPath());
+  const auto read = [&] {
+    BlockReader reader = ReaderOf(object);
+    BlockReader::Piece piece;
+    const absl::Status status = reader.Read(512, 1024, &piece);
+    EXPECT_TRUE(!status.ok() || piece.data == data.substr(512, 512));
+    return status.code();
+  };
+  EXPECT_EQ(read(), absl::StatusCode::kNotFound);
+  masters_.answer = [] { return absl::UnavailableError("no leader"); };
+  EXPECT_EQ(read(), absl::StatusCode::kUnavailable);
+  masters_.answer = [&] { return contents; };
+  EXPECT_EQ(read(), absl::StatusCode::kOk);
+  contents[0] ^= 1;
+  EXPECT_EQ(read(), absl::StatusCode::kUnavailable);
+  masters_.answer = [&] {
+    Store(data);
+    return "";
+  };
+  EXPECT_EQ(read(), absl::StatusCode::kOk) << "the upload has come in between";
 }
 
 TEST_F(BlockReaderTest, ErrorsNameTheObject) {
