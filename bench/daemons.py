@@ -152,7 +152,8 @@ class LoadedMasters(Masters):
         return {"per_second": load["per_second"], "p50_us": load["p50_us"], "p99_us": load["p99_us"],
                 "cpu_us": cpu * 1e6 / operations, "generator_cpu_us": load["generator_cpu_us"],
                 "per_sync": commands / batches if operation == "mkdirs" and batches else None,
-                "busiest_thread": max(used) / sum(used) if sum(used) else None, "operations": operations}
+                "busiest_thread": max(used) / sum(used) if sum(used) else None,
+                "busiest_thread_us": max(used) * 1e6 / operations, "operations": operations}
 
 
 def start_kerberos(directory, port, stack):
