@@ -9,7 +9,6 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "core/kv/overlay.h"
 #include "core/node/startup/startup.h"
 #include "core/ns/tables/index_builder.h"
 
@@ -90,7 +89,6 @@ absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::
                                      Output* out) {
   std::vector<std::pair<raft::EntryId, std::vector<ns::Reply>>> results;
   batch_.Clear();
-  const kv::Overlay view(store_, &batch_);
   uint32_t entries = 0;
   uint64_t commands = 0;
   uint64_t bytes = 0;
@@ -105,7 +103,7 @@ absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::
     if (entry->kind == raft::EntryKind::kCommand) {
       std::vector<ns::Reply> replies;
       const absl::Status status =
-          namespace_->Apply(view, at.index.value, entry->payload.view(), &batch_, &replies);
+          namespace_->Apply(*store_, at.index.value, entry->payload.view(), &batch_, &replies);
       if (!status.ok()) {
         return Annotate(
             absl::StrCat("cannot apply log entry ", at.index.value, " of term ", at.term.value),
