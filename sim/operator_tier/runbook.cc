@@ -25,10 +25,13 @@ namespace {
 // Data servers have refreshed their volumes and have sent a heartbeat.
 constexpr Duration kSettlingTime = 5 * kSecond;
 
-void RunCommand(Deployment* masters, const ns::Operation& operation, const char* name) {
+bool TryCommand(Deployment* masters, const ns::Operation& operation) {
   const auto answer = masters->Ask([&](auto&) { return MasterGroup::Plan(operation); });
-  if (!answer.ok() || answer->reply.code != ns::Code::kOk)
-    Violate("procedure", Concat(name, " fails"));
+  return answer.ok() && answer->reply.code == ns::Code::kOk;
+}
+
+void RunCommand(Deployment* masters, const ns::Operation& operation, const char* name) {
+  if (!TryCommand(masters, operation)) Violate("procedure", Concat(name, " fails"));
 }
 
 node::MirrorConfig ForLoading(node::MirrorConfig config, const mirror::RecoveryTarget& target,
@@ -348,7 +351,12 @@ void Runbook::ClaimStore(Deployment* masters) const {
 void Runbook::Backfill(Deployment* masters, Mirror* mirror) const {
   if (kind_ == MirrorKind::kNone) return;
   const std::string other = mirror->service.MirrorFence().value_or(mirror::Fence()).cluster;
-  RunCommand(masters, ns::BeginBackfill{.replaces = other}, "-metaBackfill");
+  const ns::BeginBackfill begin{.replaces = other};
+  if (!TryCommand(masters, begin)) {
+    // A slow mirror shows its new owner only after the claim. The refusal asks for another one.
+    if (masters->state().authority().mirror_lost) ClaimStore(masters);
+    RunCommand(masters, begin, "-metaBackfill");
+  }
   AwaitSynced(masters);
 }
 
