@@ -325,17 +325,21 @@ std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
   return std::nullopt;
 }
 
-// One server for each volume is enough. Several would get in each other's way.
+// One server for each volume is enough. Several would get in each other's way. It is the first that
+// can write. If none can, the store may be full, and the first that can read has to make room.
 std::vector<uint32_t> BlockManager::MaintainedBy(const std::string& server) const {
-  std::map<uint32_t, const DataServerInfo*> first;
+  std::map<uint32_t, const DataServerInfo*> readers, writers;
   for (const DataServerInfo& one : servers_.live()) {
     for (const VolumeStatus& volume : one.volumes) {
-      if (one.ready && volume.readable) first.try_emplace(volume.number, &one);
+      if (!one.ready || !volume.readable) continue;
+      readers.try_emplace(volume.number, &one);
+      if (volume.writable) writers.try_emplace(volume.number, &one);
     }
-    if (one.id >= server) break;
+    if (one.id >= server && writers.size() == readers.size()) break;
   }
+  writers.merge(readers);
   std::vector<uint32_t> volumes;
-  for (const auto& [number, one] : first) {
+  for (const auto& [number, one] : writers) {
     if (one->id == server) volumes.push_back(number);
   }
   return volumes;

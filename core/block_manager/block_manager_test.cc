@@ -257,6 +257,16 @@ TEST_F(BlockManagerTest, OneServerThatReachesAVolumeMaintainsIt) {
   EXPECT_THAT(tasks.suspects, ElementsAre(Suspect{7, 8}));
 }
 
+TEST_F(BlockManagerTest, AServerThatCannotWriteMaintainsOnlyIfNoneCan) {
+  Heartbeat("a", {.number = 1, .writable = false});
+  Heartbeat("b", {.number = 1, .writable = false});
+  EXPECT_THAT(PollAs("a").maintained, ElementsAre(1u));
+  EXPECT_THAT(PollAs("b").maintained, IsEmpty());
+  Heartbeat("c");
+  EXPECT_THAT(PollAs("a").maintained, IsEmpty());
+  EXPECT_THAT(PollAs("c").maintained, ElementsAre(1u));
+}
+
 TEST_F(BlockManagerTest, AClaimNamesTheMarkersThatWereSeen) {
   Heartbeat("a");
   EXPECT_TRUE(absl::IsFailedPrecondition(manager_.ClaimVolumes(now_).status()));
