@@ -150,8 +150,10 @@ absl::StatusOr<daemon::StoreSettings> ChooseStore(const ns::Namespace& state,
 }
 
 absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_id,
-                         const ns::Block& block) {
+                         const ns::PendingObjects& pending, const ns::Block& block) {
   for (const ns::Extent& extent : block.object.extents()) {
+    // Its bytes were loaded with the metadata.
+    if (pending.all().contains({block.id, extent.stamp})) continue;
     const std::string name = blocks::ObjectName(volume_id, {block.id, extent.stamp});
     std::string bytes(blocks::kFooterBytes, '\0');
     JFS_RETURN_IF_ERROR(store->Read(name, blocks::ObjectBytes(extent.bytes()) - bytes.size(),
@@ -182,7 +184,8 @@ absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& r
         findings->Add("blocks:    " + settings.uri, {{"block_stores", stores}});
         JFS_ASSIGN_OR_RETURN(store, daemon::OpenStore(settings));
       }
-      const absl::Status status = CheckObject(store.get(), volume.id, block);
+      const absl::Status status =
+          CheckObject(store.get(), volume.id, state.pending_objects(), block);
       if (status.ok()) continue;
       return absl::Status(
           status.code(),

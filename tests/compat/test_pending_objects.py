@@ -110,6 +110,8 @@ def test_outage(check, site, stack):
     check.that("without the bucket, a small file is written, appended to and read", client.read("/small") == data)
     wait_for("three pending objects", lambda: site.count_pending() == 3, 30)
     check.that("their replicas stay", len(replicas() - older) == 6)
+    cluster.wait_for_synced(30)
+    check.succeeds("a rehearsal does not miss them in the bucket", cluster.jfs("-rehearse"))
     drain = ["drain", f"127.0.0.1:{cluster.data_port(1)}", "--conf", cluster.conf]
     with spawn(cluster.bin / "jindo", *drain, stdout=DEVNULL, stderr=DEVNULL) as draining:
         wait_for("the drain's obstacle", lambda: "not in the block store yet" in cluster.jfs("-report").text, 60)
