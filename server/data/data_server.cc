@@ -21,8 +21,8 @@ namespace jfs::data_server {
 namespace {
 
 constexpr Duration kPublishEvery = kSecond;
-// A block that is being stored takes less than its client waits.
-constexpr Duration kDrainTimeout = 60 * kSecond;
+// From the signal, for blocks that are being stored. The service files allow a minute in all.
+constexpr Duration kDrainTimeout = 45 * kSecond;
 // Kubernetes kills a process after 30 s, and so long the writers wait that have no other server.
 constexpr Duration kLeaveTimeout = 20 * kSecond;
 // Before that, for WebHDFS uploads: their clients cannot resume them.
@@ -164,7 +164,7 @@ void DataServer::Drain() {
       spdlog::warn(Concat("keep the disks of this server, and start it again: ", safe.message()));
     await_web(kLeaveTimeout);
     parts_->node->BeginStop();
-    (void)parts_->data->Stop(kDrainTimeout);
+    (void)parts_->data->Stop(began + kDrainTimeout - net::EventLoop::Now());
     loop_->Stop();
   });
 }
