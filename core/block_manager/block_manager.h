@@ -54,6 +54,8 @@ class BlockManager {
   DataServerRegistry& servers() { return servers_; }
   const DataServerRegistry& servers() const { return servers_; }
 
+  const PendingBudget& pending_budget() const { return pending_; }
+
   CacheMap& caches() { return caches_; }
   const CacheMap& caches() const { return caches_; }
 

@@ -90,6 +90,13 @@ groups:
           severity: warning
         annotations:
           summary: Snapshots have bytes of open files that are not in the block store.
+      - alert: PendingObjectsAreNotUploaded
+        expr: jfs_pending_objects_overdue > 0 and jfs_serving == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The masters have bytes of small files that are not in the block store.
       - alert: NoDataServerIsAlive
         expr: jfs_data_servers_live == 0 and jfs_data_servers_known == 1 and jfs_serving == 1
         for: 1m

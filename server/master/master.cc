@@ -244,6 +244,7 @@ void Master::PublishStatus() {
                    .steps = &driver_->step_times(),
                    .audit = driver_->audit(),
                    .census = census_.counts(),
+                   .overdue_objects = facts_.block_manager.pending_budget().overdue().size(),
                    .open_calls = driver_->open_calls(),
                    .kms_failures = zones_.has_value() ? zones_->kms_failures() : 0},
                   &driver_->write_times(), disk_.free_bytes());

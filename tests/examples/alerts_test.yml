@@ -21,6 +21,7 @@ tests:
       - {series: 'jfs_disk_low', values: 0x30}
       - {series: 'jfs_fs_snapshot_schedule_overdue_seconds', values: 1x30}
       - {series: 'jfs_fs_snapshot_unstored_files', values: 0x20 3 0x9}
+      - {series: 'jfs_pending_objects_overdue', values: 0x20 3 0x9}
       - {series: 'jfs_data_servers_known', values: 1x30}
       - {series: 'jfs_data_servers_live', values: 2x30}
       - {series: 'jfs_data_servers_dead', values: 0x30}
@@ -63,6 +64,7 @@ tests:
       - {series: 'jfs_disk_low', values: 1x30}
       - {series: 'jfs_fs_snapshot_schedule_overdue_seconds', values: 0+60x30}
       - {series: 'jfs_fs_snapshot_unstored_files', values: 1x30}
+      - {series: 'jfs_pending_objects_overdue', values: 1x30}
       - {series: 'jfs_data_servers_known', values: 1x30}
       - {series: 'jfs_data_servers_live', values: 0x30}
       - {series: 'jfs_data_servers_dead', values: 1x30}
@@ -89,7 +91,7 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{value: 29}]
+        exp_samples: [{value: 30}]
   - name: no leader
     interval: 1m
     input_series:

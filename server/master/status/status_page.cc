@@ -253,11 +253,14 @@ void DescribeBlocks(const ns::Namespace::FaultCounts& faults, const BlockCensus:
         static_cast<double>(faults.incomplete));
 }
 
-void DescribePendingObjects(const ns::PendingObjects& pending, StatusSnapshot* out) {
+void DescribePendingObjects(const ns::PendingObjects& pending, size_t overdue,
+                            StatusSnapshot* out) {
   Gauge(out, "jfs_pending_objects", "Small objects that the masters keep until they are uploaded.",
         static_cast<double>(pending.all().size()));
   Gauge(out, "jfs_pending_object_bytes", "Bytes of those objects.",
         static_cast<double>(pending.bytes()));
+  Gauge(out, "jfs_pending_objects_overdue", "Those that are older than five seconds, up to 256.",
+        static_cast<double>(overdue));
 }
 
 void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistry& servers,
@@ -372,7 +375,7 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   if (sources.state != nullptr) {
     DescribeBlocks(sources.state->block_faults(), sources.census, out.get());
     DescribeFsSnapshots(*sources.state, sources.census, out.get());
-    DescribePendingObjects(sources.state->pending_objects(), out.get());
+    DescribePendingObjects(sources.state->pending_objects(), sources.overdue_objects, out.get());
   }
   if (sources.peers != nullptr) DescribePeers(sources, out.get());
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());

@@ -37,6 +37,7 @@ struct StatusSources {
   const StepTimes* steps = nullptr;
   const AuditLog* audit = nullptr;  // null if it is off
   BlockCensus::Counts census = {};
+  size_t overdue_objects = 0;
   size_t open_calls = 0;
   uint64_t kms_failures = 0;
 };
