@@ -313,7 +313,7 @@ absl::Status BlockReceiver::FollowVerdict() {
     const Ack ack{kVerdictSequence, {AckStatusOf(stored)}};
     (void)upstream_->SendAcks({&ack, 1});
   }
-  if (verdict == Verdict::kPending) pending_object_.emplace();
+  if (verdict == Verdict::kPending) pending_object_ = PendingObject();
   if (stored.ok()) DropReplicas();
   return stored;
 }
