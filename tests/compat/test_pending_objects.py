@@ -62,7 +62,8 @@ class StockClient:
         self.process = stack.enter_context(spawn(*java("jfs.hadoop.CommandedWriter"), stdin=PIPE, stdout=PIPE, stderr=DEVNULL, text=True))
 
     def __call__(self, command, path, data=b""):
-        print(self.masters, command, path, data.hex(), file=self.process.stdin, flush=True)
+        # A buffer would be flushed again at the end, to a client that was killed.
+        os.write(self.process.stdin.fileno(), f"{self.masters} {command} {path} {data.hex()}\n".encode())
         line = self.process.stdout.readline()
         if not line.startswith("ok "):
             raise OSError(f"{command} {path}: {line}")
