@@ -88,7 +88,7 @@ bool FaultPeriods::Retry(absl::FunctionRef<bool()> attempt) const {
   for (;; Sleep(kSecond / 2)) {
     const Micros began = world_->now();
     if (attempt()) return true;
-    if (!Excuses(began) && began >= delayed_until_) return false;
+    if (!ExcusesDelay(began)) return false;
   }
 }
 

@@ -46,6 +46,8 @@ class FaultPeriods {
   Micros EndOf(Duration period) const;
   // Returns whether a fault can have disturbed something that began at this time.
   bool Excuses(Micros began) const { return began < excused_until_; }
+  // The same for what waits for the mirror.
+  bool ExcusesDelay(Micros began) const { return Excuses(began) || began < delayed_until_; }
   // Repeats `attempt` until it succeeds. Returns false once it has failed without an excuse.
   bool Retry(absl::FunctionRef<bool()> attempt) const;
   // Waits until `reached` holds. Throws a Violation if it does not, long after the last fault.

@@ -109,7 +109,7 @@ class RogueWriter {
 
   void DisturbStoredBlock(uint64_t old_stamp) {
     Sleep(12 * kSecond);  // the replicas go
-    if (cluster_.faults.Excuses(began_)) return;
+    if (cluster_.faults.ExcusesDelay(began_)) return;
     Expect(cluster_.site.cache_bytes > 0 || !server_->Has(bytes_),
            "the replica of a closed file stays");
     const uint64_t bytes = bytes_.size(), chunk = blocks::kChunkBytes;
