@@ -11,6 +11,7 @@ void DiskPromises::AfterStep(NodeId node, const Master& master) {
   Promised& promised = promised_[node];
   promised.term = raft.term;
   promised.last = raft.durable;
+  promised.recovering = raft.recovering;
   // If the entry is no longer in memory, its term is unknown. Then no other node counts as holding
   // it.
   const raft::Entry* entry = master.entry(raft.durable);
@@ -23,7 +24,7 @@ bool DiskPromises::OthersHold(NodeId node, const std::vector<NodeId>& members) c
   const auto mine = promised_.find(node);
   if (mine == promised_.end()) return true;
   const Promised& promise = mine->second;
-  if (promise.last_term != promise.term) return false;
+  if (promise.recovering || promise.last_term != promise.term) return false;
   // If the last terms are equal and the other log is at least as long, it contains the promised log
   // (log matching).
   return std::ranges::all_of(members, [&](NodeId member) {

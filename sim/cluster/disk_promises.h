@@ -31,6 +31,7 @@ class DiskPromises {
     raft::Term term;      // current; perhaps not yet durable
     raft::LogIndex last;  // durable
     raft::Term last_term;
+    bool recovering = false;  // that mark is the only trace of what it has lost before
   };
   std::map<NodeId, Promised> promised_;
 };
