@@ -176,9 +176,13 @@ void MisconfigureMaster(Installation* in) {
   }
   if (mistake > 0) wrong.mirror.upload = false;
   if (mistake > 1) wrong.mirror.recovery = true;
+  const auto knows_change = [](const Process& one) {
+    return one.running() && one.status().raft.membership.configuration.revision > 0;
+  };
+  // An absent master has missed the change, and so has no address on its disk.
+  const bool knew = knows_change(master);
   in->cluster->ExpectRefusal(master.id(), wrong);
-  const bool changed =
-      in->cluster->AwaitLeader().status().raft.membership.configuration.revision > 0;
+  const bool changed = knows_change(in->cluster->AwaitLeader()) && knew;
   if ((changed || in->kind == MirrorKind::kBucket) && in->Slips(", twice")) {
     wrong = master.config();
     if (changed) {
