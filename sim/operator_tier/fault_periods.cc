@@ -39,7 +39,7 @@ FaultPeriods::FaultPeriods(World* world, Probes* probes, const char* mirror) : w
     Excuse(kind);
     if (kind == FaultKind::kTablestoreSlow)
       delayed_until_ = world_->now() + kSlowestRequest + kHealingTime;
-    probes->HitOverlap({procedure_, std::string(FaultName(kind)), mirror});
+    if (!procedure_.empty()) probes->HitOverlap({procedure_, std::string(FaultName(kind)), mirror});
   });
 }
 
