@@ -133,7 +133,10 @@ class InArchive {
     if (has) Field(v.emplace());
   }
   void List(auto& list, const auto& one) {
-    for (uint64_t left = Count(); left > 0 && in_->ok(); --left) one(list.emplace_back());
+    constexpr uint64_t kMostReserved = 256;  // the count may be corrupt
+    uint64_t left = Count();
+    list.reserve(std::min(left, kMostReserved));
+    for (; left > 0 && in_->ok(); --left) one(list.emplace_back());
   }
   bool Since(uint8_t version, bool) const { return version_ >= version; }
   bool Tail(bool) const { return !in_->rest().empty(); }

@@ -1,7 +1,13 @@
 #ifndef CORE_BASE_LOOKUP_MAP_H_
 #define CORE_BASE_LOOKUP_MAP_H_
 
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
 #include "absl/container/flat_hash_map.h"
+#include "absl/hash/hash.h"
 
 namespace jfs {
 
@@ -32,11 +38,42 @@ class LookupMap : private absl::flat_hash_map<Key, Value> {
   using Base::erase;
   using Base::find;
   using Base::insert_or_assign;
+  using Base::prefetch;
   using Base::rehash;
   using Base::reserve;
   using Base::size;
   using Base::try_emplace;
   using Base::operator[];
+};
+
+// A hash that hostile input cannot make collide. It differs between processes, so it may decide
+// only where something is kept in memory.
+inline uint32_t LookupHash(std::string_view bytes) {
+  return static_cast<uint32_t>(absl::Hash<std::string_view>()(bytes));
+}
+
+// A key that points to bytes elsewhere, and keeps their hash. So a large map is rehashed, and most
+// keys are compared, without a cache miss for those bytes.
+class HashedView {
+ public:
+  // REQUIRES: fewer than 4 GiB.
+  explicit HashedView(std::string_view bytes)
+      : data_(bytes.data()), size_(static_cast<uint32_t>(bytes.size())), hash_(LookupHash(bytes)) {}
+
+  friend bool operator==(const HashedView& a, const HashedView& b) {
+    if (a.hash_ != b.hash_ || a.size_ != b.size_) return false;
+    return a.data_ == b.data_ || a.view() == b.view();
+  }
+  template <typename State>
+  friend State AbslHashValue(State state, const HashedView& key) {
+    return State::combine(std::move(state), key.hash_);
+  }
+
+ private:
+  std::string_view view() const { return {data_, size_}; }
+
+  const char* data_;
+  uint32_t size_, hash_;
 };
 
 }  // namespace jfs

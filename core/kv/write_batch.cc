@@ -1,10 +1,11 @@
 #include "core/kv/write_batch.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <utility>
 
-#include "core/base/hash.h"
+#include "core/base/lookup_map.h"
 #include "core/kv/key_order.h"
 
 namespace jfs::kv {
@@ -14,13 +15,13 @@ namespace {
 // largest size and reuses that block.
 constexpr size_t kFirstBlockBytes = 1 << 10;
 constexpr size_t kLastBlockBytes = 64 << 10;
-constexpr size_t kNone = SIZE_MAX;
+constexpr uint32_t kNone = UINT32_MAX;
 // So many changes are searched faster one by one than with an index.
 constexpr size_t kFewChanges = 16;
 
-bool KeyLess(const WriteBatch::Change& a, const WriteBatch::Change& b) {
+constexpr auto kKeyLess = [](const WriteBatch::Change& a, const WriteBatch::Change& b) {
   return KeyOrder()(a.key, b.key);
-}
+};
 
 }  // namespace
 
@@ -40,14 +41,15 @@ std::string_view WriteBatch::Keep(std::string_view bytes) {
   return {at, bytes.size()};
 }
 
+void WriteBatch::Add(const Change& change) {
+  Change kept{Keep(change.key), std::nullopt};
+  if (change.value.has_value()) kept.value = Keep(*change.value);
+  bytes_ += kept.key.size() + kept.value.value_or("").size();
+  changes_.push_back(kept);
+}
+
 void WriteBatch::Append(const WriteBatch& other) {
-  for (const auto& [key, value] : other.changes_) {
-    if (value.has_value()) {
-      Put(key, *value);
-    } else {
-      Delete(key);
-    }
-  }
+  for (const Change& change : other.changes_) Add(change);
 }
 
 void WriteBatch::Clear() {
@@ -83,8 +85,9 @@ void WriteBatch::Swap(WriteBatch& other) noexcept {
 std::span<const WriteBatch::Change> WriteBatch::changes() const {
   if (sorted_ < changes_.size()) {
     const auto tail = changes_.begin() + static_cast<std::ptrdiff_t>(sorted_);
-    std::stable_sort(tail, changes_.end(), KeyLess);
-    std::inplace_merge(changes_.begin(), tail, changes_.end(), KeyLess);
+    if (!std::is_sorted(tail, changes_.end(), kKeyLess))
+      std::stable_sort(tail, changes_.end(), kKeyLess);
+    std::inplace_merge(changes_.begin(), tail, changes_.end(), kKeyLess);
     // The last one of equal keys is the newest.
     size_t kept = 0;
     for (size_t i = 0; i < changes_.size(); ++i) {
@@ -118,21 +121,23 @@ const WriteBatch::Index& WriteBatch::ordered(std::string_view lower, std::string
   return ordered_;
 }
 
+size_t WriteBatch::BucketOf(std::string_view key) const {
+  return LookupHash(key) & (newest_.size() - 1);
+}
+
 const WriteBatch::Change* WriteBatch::Find(std::string_view key) const {
   if (changes_.size() <= kFewChanges) {
     const auto last = std::find_if(changes_.rbegin(), changes_.rend(),
                                    [key](const Change& change) { return change.key == key; });
     return last == changes_.rend() ? nullptr : &*last;
   }
-  while (older_.size() < changes_.size()) {
-    const size_t number = older_.size();
-    const auto [at, added] = newest_.emplace(Hash64(changes_[number].key), number);
-    older_.push_back(added ? kNone : at->second);
-    at->second = number;
+  if (newest_.size() < changes_.size()) {
+    newest_.assign(4 * std::bit_ceil(changes_.size()), kNone);
+    older_.clear();
   }
-  const auto at = newest_.find(Hash64(key));
-  if (at == newest_.end()) return nullptr;
-  for (size_t number = at->second; number != kNone; number = older_[number]) {
+  for (auto number = static_cast<uint32_t>(older_.size()); number < changes_.size(); ++number)
+    older_.push_back(std::exchange(newest_[BucketOf(changes_[number].key)], number));
+  for (uint32_t number = newest_[BucketOf(key)]; number != kNone; number = older_[number]) {
     if (changes_[number].key == key) return &changes_[number];
   }
   return nullptr;

@@ -13,8 +13,6 @@
 
 #include "absl/container/btree_map.h"
 
-#include "core/base/lookup_map.h"
-
 namespace jfs::kv {
 
 // Changes that take effect together. If a key is changed more than once, the last change wins.
@@ -38,8 +36,9 @@ class WriteBatch {
     return *this;
   }
 
-  void Put(std::string_view key, std::string_view value) { Add({Keep(key), Keep(value)}); }
-  void Delete(std::string_view key) { Add({Keep(key), std::nullopt}); }
+  void Put(std::string_view key, std::string_view value) { Add({key, value}); }
+  void Delete(std::string_view key) { Add({key, std::nullopt}); }
+  void Add(const Change& change);
   // Adds all changes of `other`, as if its calls were repeated here.
   void Append(const WriteBatch& other);
   // Removes all changes. Keeps some of the memory for the next ones.
@@ -71,13 +70,10 @@ class WriteBatch {
     size_t used = 0;
   };
 
-  void Add(Change change) {
-    changes_.push_back(change);
-    bytes_ += change.key.size() + (change.value.has_value() ? change.value->size() : 0);
-  }
   // Copies `bytes` to memory that does not move.
   std::string_view Keep(std::string_view bytes);
   void Swap(WriteBatch& other) noexcept;
+  size_t BucketOf(std::string_view key) const;
 
   std::vector<Block> blocks_;
   size_t bytes_ = 0;
@@ -86,11 +82,9 @@ class WriteBatch {
   // and indexes.
   mutable std::vector<Change> changes_;
   mutable size_t sorted_ = 0;
-  // The index for Find. It covers the first older_.size() changes. `newest_` has the newest change
-  // for each hash of a key. `older_` has, for each change, the one before it with the same hash,
-  // or SIZE_MAX.
-  mutable LookupMap<uint64_t, size_t> newest_;
-  mutable std::vector<size_t> older_;
+  // The index for Find, a hash table with chains. It covers the first older_.size() changes.
+  // `newest_` has the newest change of each bucket, and `older_` the one before each change.
+  mutable std::vector<uint32_t> newest_, older_;
   mutable Index ordered_;  // of the first `in_ordered_` changes
   mutable size_t in_ordered_ = 0;
   mutable std::bitset<256> ordered_kinds_;  // the first bytes of the keys that ordered_ takes

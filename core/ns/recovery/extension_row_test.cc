@@ -82,7 +82,7 @@ TEST_F(ExtensionRowTest, ItsChangesAreInTheOutbox) {
   uint64_t hash = 0;
   EntryChanges changes(&world_.store());
   RowWriter(&batch, &hash, &changes).Replace(key_, RowHash(key_, "value"), "other");
-  EXPECT_EQ(changes.Take(batch), (std::vector<outbox::RowChange>{{key_, "value", "other"}}));
+  EXPECT_EQ(changes.Take(), (std::vector<outbox::RowChange>{{key_, "value", "other"}}));
 }
 
 TEST_F(ExtensionRowTest, AnUnknownKindIsNotSkipped) {

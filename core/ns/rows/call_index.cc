@@ -14,6 +14,13 @@ constexpr uint32_t kCallsPerRow = 32;
 
 uint8_t SlotOf(const CallId& call) { return static_cast<uint32_t>(call.call) % kCallsPerRow; }
 
+void AppendKeyOf(const CallId& call, std::string* key) {
+  Encoder out(key);
+  out.U8(static_cast<uint8_t>(IndexPrefix::kCalls));
+  out.U32(static_cast<uint32_t>(call.call) / kCallsPerRow);
+  out.Raw(call.client);
+}
+
 }  // namespace
 
 absl::StatusOr<CallIndex::Row> CallIndex::Parse(std::string_view key, std::string_view value) {
@@ -30,11 +37,7 @@ absl::StatusOr<CallIndex::Row> CallIndex::Parse(std::string_view key, std::strin
 
 std::string CallIndex::KeyOf(const CallId& call) {
   std::string key;
-  key.reserve(1 + call.client.size() + sizeof(uint32_t));
-  Encoder out(&key);
-  out.U8(static_cast<uint8_t>(IndexPrefix::kCalls));
-  out.U32(static_cast<uint32_t>(call.call) / kCallsPerRow);
-  out.Raw(call.client);
+  AppendKeyOf(call, &key);
   return key;
 }
 
@@ -47,46 +50,45 @@ std::string CallIndex::EntryOf(const Row& row) {
   return entry;
 }
 
-absl::StatusOr<std::string*> CallIndex::Load(const kv::View& view, const std::string& key) {
-  if (const auto at = cached_.find(key); at != cached_.end()) return &at->second;
-  JFS_ASSIGN_OR_RETURN(std::optional<std::string> value, ReadRow(view, key));
+absl::StatusOr<std::string*> CallIndex::Load(const kv::View& view, const CallId& call) {
+  key_.clear();
+  AppendKeyOf(call, &key_);
+  if (const auto at = cached_.find(key_); at != cached_.end()) return &at->second;
+  JFS_ASSIGN_OR_RETURN(std::optional<std::string> value, ReadRow(view, key_));
   if (cached_.size() >= cached_rows_) cached_.clear();
-  return &cached_.try_emplace(key, std::move(value).value_or("")).first->second;
+  return &cached_.try_emplace(key_, std::move(value).value_or("")).first->second;
 }
 
 absl::StatusOr<std::optional<std::string>> CallIndex::Find(const kv::View& view,
                                                            const CallId& call) {
-  const std::string key = KeyOf(call);
-  JFS_ASSIGN_OR_RETURN(const std::string* const entries, Load(view, key));
+  JFS_ASSIGN_OR_RETURN(const std::string* const entries, Load(view, call));
   for (Decoder in(*entries); !in.Done();) {
     const uint8_t slot = in.U8();
     const auto ordinal = static_cast<uint32_t>(in.Varint());
     const uint64_t index = in.Varint();
-    if (!in.ok()) return CorruptRow(key);
+    if (!in.ok()) return CorruptRow(key_);
     if (slot == SlotOf(call)) return RetryKey(index, ordinal);
   }
   return std::nullopt;
 }
 
 absl::Status CallIndex::Add(const kv::View& view, const Row& row, kv::WriteBatch* batch) {
-  const std::string key = KeyOf(row.call);
-  JFS_ASSIGN_OR_RETURN(std::string* const entries, Load(view, key));
-  batch->Put(key, entries->append(EntryOf(row)));
+  JFS_ASSIGN_OR_RETURN(std::string* const entries, Load(view, row.call));
+  batch->Put(key_, entries->append(EntryOf(row)));
   if (totals_.rows++ == 0) totals_.from_index = row.index;
   totals_.bytes += row.bytes;
   return absl::OkStatus();
 }
 
 absl::Status CallIndex::Remove(const kv::View& view, const Row& row, kv::WriteBatch* batch) {
-  const std::string key = KeyOf(row.call);
-  JFS_ASSIGN_OR_RETURN(std::string* const entries, Load(view, key));
+  JFS_ASSIGN_OR_RETURN(std::string* const entries, Load(view, row.call));
   const std::string entry = EntryOf(row);
-  if (!entries->starts_with(entry)) return CorruptRow(key);
+  if (!entries->starts_with(entry)) return CorruptRow(key_);
   if (entries->erase(0, entry.size()).empty()) {
-    batch->Delete(key);
-    cached_.erase(key);
+    batch->Delete(key_);
+    cached_.erase(key_);
   } else {
-    batch->Put(key, *entries);
+    batch->Put(key_, *entries);
   }
   totals_ = {totals_.rows - 1, totals_.bytes - row.bytes, row.index};
   return absl::OkStatus();

@@ -50,11 +50,12 @@ class CallIndex {
 
  private:
   // Returns the value of an index row, which is empty if there is none. Valid until the next call.
-  absl::StatusOr<std::string*> Load(const kv::View& view, const std::string& key);
+  absl::StatusOr<std::string*> Load(const kv::View& view, const CallId& call);
 
   RetryTotals totals_;
   size_t cached_rows_;
   LookupMap<std::string, std::string> cached_;
+  std::string key_;  // of the last Load; it keeps its memory
 };
 
 }  // namespace jfs::ns

@@ -1,9 +1,7 @@
 #ifndef CORE_NS_ROWS_ENTRY_CHANGES_H_
 #define CORE_NS_ROWS_ENTRY_CHANGES_H_
 
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,23 +23,27 @@ class EntryChanges {
   // From here on, the entry is recorded for another master, too (MirrorRecord::whole).
   void WatchAll() { all_ = true; }
 
-  // Call it before each write of a row. `exists`: whether there is a row now. The writer knows
-  // this.
-  void BeforeWrite(std::string_view key, bool exists);
+  // Adds the change to `batch`, which must not be cleared while this object lives. `exists`:
+  // whether there is a row now. The writer knows this.
+  void Write(kv::WriteBatch::Change change, bool exists, kv::WriteBatch* batch);
 
-  bool empty() const { return before_.empty(); }
   // A read error of the view. It is terminal for the node that applies the entry.
   const absl::Status& status() const { return status_; }
-  // Returns how each row changed, in key order. REQUIRES: `batch` is what the entry was written to.
-  std::vector<outbox::RowChange> Take(const kv::WriteBatch& batch);
-  // Returns the other rows that another master needs, in key order. REQUIRES: as for Take.
-  std::vector<outbox::RowValue> TakeOthers(const kv::WriteBatch& batch);
+  // Returns how each row changed, in key order.
+  std::vector<outbox::RowChange> Take();
+  // Returns the other rows that another master needs, in key order.
+  std::vector<outbox::RowValue> TakeOthers();
 
  private:
+  struct Written {
+    kv::WriteBatch::Change change;
+    std::optional<std::string> before;
+  };
+
   const kv::View& view_;
-  std::map<std::string, std::optional<std::string>, std::less<>> before_;
+  std::vector<Written> mirrored_;  // in the order of writing
   bool all_ = false;
-  std::set<std::string, std::less<>> others_;
+  kv::WriteBatch others_;
   absl::Status status_;
 };
 

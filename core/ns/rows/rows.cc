@@ -82,17 +82,20 @@ uint64_t RowWriter::Insert(std::string_view key, std::string_view value) {
 }
 
 uint64_t RowWriter::Replace(std::string_view key, uint64_t old_hash, std::string_view value) {
-  if (changes_ != nullptr) changes_->BeforeWrite(key, old_hash != 0);
   const uint64_t hash = RowHash(key, value);
   *hash_ += hash - old_hash;
-  batch_->Put(key, value);
+  Write({key, value}, old_hash != 0);
   return hash;
 }
 
 void RowWriter::Remove(std::string_view key, uint64_t old_hash) {
-  if (changes_ != nullptr) changes_->BeforeWrite(key, true);
   *hash_ -= old_hash;
-  batch_->Delete(key);
+  Write({key, std::nullopt}, true);
+}
+
+void RowWriter::Write(const kv::WriteBatch::Change& change, bool exists) {
+  if (changes_ == nullptr) return batch_->Add(change);
+  changes_->Write(change, exists, batch_);
 }
 
 }  // namespace jfs::ns

@@ -89,6 +89,8 @@ class RowWriter {
   kv::WriteBatch* batch() { return batch_; }
 
  private:
+  void Write(const kv::WriteBatch::Change& change, bool exists);
+
   kv::WriteBatch* batch_;
   uint64_t* hash_;
   EntryChanges* changes_;

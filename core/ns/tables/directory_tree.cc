@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/rows/keys.h"
 #include "core/ns/rows/rows.h"
@@ -28,7 +27,7 @@ void SetFeaturesOf(Directory* directory, DirectoryFeatures features) {
 
 void EraseChild(Directory* parent, const Directory& child) {
   auto& children = parent->children;
-  CHECK_EQ(children.erase(child.name), 1u);
+  CHECK_EQ(children.erase(HashedView(child.name)), 1u);
   // Otherwise memory would grow with every directory that was ever large.
   if (children.size() <= children.capacity() / 8) children.rehash(0);
 }
@@ -52,7 +51,7 @@ Directory MakeDirectory(InodeId id, DirectoryRecord record) {
 }  // namespace
 
 Directory* Directory::FindCachedChild(std::string_view child_name) const {
-  const auto at = children.find(ToAbsl(child_name));
+  const auto at = children.find(HashedView(child_name));
   return at == children.end() ? nullptr : at->second;
 }
 
@@ -114,7 +113,8 @@ absl::StatusOr<Directory*> DirectoryTree::Find(const kv::View& view, InodeId id)
   if (chain.empty()) return nullptr;
   for (Directory& directory : chain) {
     // If the parent is missing, or two rows have the same parent and name, fsck reports it.
-    if (above != nullptr && above->children.try_emplace(directory.name, &directory).second) {
+    if (above != nullptr &&
+        above->children.try_emplace(HashedView(directory.name), &directory).second) {
       directory.parent = above;
     }
     above = &directory;
@@ -154,7 +154,15 @@ void DirectoryTree::Trim(absl::FunctionRef<bool(InodeId)> pinned) const {
     return !directory.used && directory.children.empty() && directory.root_of == 0 &&
            !pinned(directory.id);
   };
-  for (uint64_t left = std::exchange(trim_steps_, 0); left > 0 && size() > capacity_; --left) {
+  const uint64_t steps = std::exchange(trim_steps_, 0);
+  if (steps == 0 || size() <= capacity_) return;
+  // The oldest directories are in no CPU cache. So their misses overlap.
+  constexpr size_t kMostPrefetched = 128;
+  auto next = directories_.begin();
+  for (size_t left = std::min(size() - capacity_, kMostPrefetched); left > 0; --left, ++next) {
+    if (next->parent != nullptr) next->parent->children.prefetch(HashedView(next->name));
+  }
+  for (uint64_t left = steps; left > 0 && size() > capacity_; --left) {
     Directory* at = &directories_.front();
     if (!evictable(*at)) {
       at->used = false;
@@ -220,7 +228,7 @@ void DirectoryTree::Link(Directory* directory, Directory* parent, std::string_vi
   directory->parent_id = parent->id;
   AddToChain(parent, directory->totals);
   directory->parent = parent;
-  CHECK(parent->children.try_emplace(directory->name, directory).second)
+  CHECK(parent->children.try_emplace(HashedView(directory->name), directory).second)
       << "directory " << parent->id << " has a directory of that name already";
   batch->Put(SubdirectoryKey(parent->id, name, directory->id), "");
 }

@@ -11,7 +11,6 @@
 #include "absl/container/btree_map.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/string_view.h"
 
 #include "core/base/lookup_map.h"
 #include "core/base/time.h"
@@ -40,7 +39,7 @@ struct Directory {
   std::unique_ptr<const DirectoryFeatures> features_or_null;
   RecursiveTotals totals;
   // Only those in memory. The keys point to their names.
-  LookupMap<absl::string_view, Directory*> children;
+  LookupMap<HashedView, Directory*> children;
   // If set, no subdirectory outside of memory has a greater name. Programs number their
   // directories, so this often shows without a read that a name is new.
   std::unique_ptr<std::string> greatest_evicted;

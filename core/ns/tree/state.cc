@@ -646,7 +646,7 @@ void Transaction::RaiseFeatureLevel(uint64_t level) {
 
 void Transaction::FillOutbox() {
   const CountersRecord& counters = state_.counters;
-  std::vector<outbox::RowChange> changes = changes_.Take(*batch_);
+  std::vector<outbox::RowChange> changes = changes_.Take();
   if (counters.sequence < first_sequence_) {
     CHECK(changes.empty()) << "row " << KeyText(changes[0].key) << " changed without a mutation";
     return;
@@ -662,7 +662,7 @@ void Transaction::FillOutbox() {
   row.files = totals.files;
   row.bytes = totals.bytes;
   row.changes = std::move(changes);
-  row.others = changes_.TakeOthers(*batch_);
+  row.others = changes_.TakeOthers();
   state_.outbox.Add(std::move(row), &rows_);
 }
 
