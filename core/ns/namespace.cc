@@ -295,6 +295,7 @@ class Namespace::Impl {
       state_->tokens.RemoveExpired(counters.log_time_millis - kept, &tx.rows());
     }
     uint32_t ordinal = 0;
+    replies->reserve(replies->size() + entry.commands.size());
     for (const Command& command : entry.commands) {
       JFS_ASSIGN_OR_RETURN(Reply reply, ApplyCommand(&tx, index, ordinal, command));
       replies->push_back(std::move(reply));
@@ -486,6 +487,20 @@ absl::StatusOr<std::optional<Namespace::LeaseInfo>> Namespace::LeaseAt(
   JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
   if (!at || !at->is_file() || !at->file->record.file.open) return std::nullopt;
   return LeaseOf(at->file->record.file.id);
+}
+
+absl::StatusOr<std::optional<Namespace::Ownership>> Namespace::OwnershipAt(
+    const kv::View& view, NamespaceId ns, const std::string& path) const {
+  const State& state = impl_->state();
+  Directory* const root = state.Root(ns);
+  if (root == nullptr) return std::nullopt;
+  state.TrimTree();
+  Resolved at;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
+                       Walk(state, view, {.superuser = true}, root, path, Purpose::kRead, "", &at));
+  if (refused || !at.exists()) return std::nullopt;
+  const Attributes inode = at.attributes();
+  return Ownership{std::string(inode.owner), std::string(inode.group), inode.mode};
 }
 
 Namespace::MirrorStatus Namespace::mirror() const {

@@ -135,6 +135,15 @@ class Namespace {
   absl::StatusOr<std::optional<LeaseInfo>> LeaseAt(const kv::View& view, NamespaceId ns,
                                                    const std::string& path) const;
 
+  // Returns owner, group and mode of what the path leads to, if anything, without checking any
+  // permission. A status is a read error.
+  struct Ownership {
+    std::string owner, group;
+    uint16_t mode = 0;
+  };
+  absl::StatusOr<std::optional<Ownership>> OwnershipAt(const kv::View& view, NamespaceId ns,
+                                                       const std::string& path) const;
+
   // Says whether there is a mirror, how far it is, and what waits for it. `trim_pending`: there are
   // rows that the mirror has already. Each log entry removes some.
   struct MirrorStatus {

@@ -263,8 +263,9 @@ void NodeDriver::Step() {
     Answer(write_shares_.Cancel(cancel));
     inputs_.push_back(std::move(cancel));
   }
-  const std::vector<node::Input> inputs = std::exchange(inputs_, {});
-  Perform(node_->Step(now, os::WallNow(), inputs));
+  node::Output output = node_->Step(now, os::WallNow(), inputs_);
+  inputs_.clear();
+  Perform(std::move(output));
   step_times_.Add(net::EventLoop::Now() - now);
 }
 

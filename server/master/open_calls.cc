@@ -15,22 +15,20 @@ std::string DescribeAuth(const rpc::AuthContext* auth) {
 
 }  // namespace
 
-node::CallHandle OpenCalls::Add(NodeClient::Done done) {
-  calls_.emplace(next_call_, std::move(done));
+node::CallHandle OpenCalls::Open(Call call) {
+  calls_.try_emplace(next_call_, std::move(call));
   return node::CallHandle(next_call_++);
 }
 
-node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, const CallContext& context,
+node::CallHandle OpenCalls::Add(NodeClient::Done done) { return Open({std::move(done)}); }
+
+node::ClientCommand OpenCalls::Add(Micros now, ns::Command&& command, const CallContext& context,
                                    NodeClient::Done done) {
-  node::ClientCommand input{Add(std::move(done)), std::move(command)};
-  if (!context.internal) {
-    if (audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
-    write_times_.Begin(input.call, now);
-  }
-  if (context.closed != nullptr) {
-    if (*context.closed) next_look_ = now;  // it has waited elsewhere, as for the user's groups
-    connections_.emplace(input.call.value, context.closed);
-  }
+  const std::optional<Micros> begun = context.internal ? std::nullopt : std::optional(now);
+  node::ClientCommand input{Open({std::move(done), begun, context.closed}), std::move(command)};
+  if (!context.internal && audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
+  // It may have waited elsewhere, as for the user's groups.
+  if (context.closed != nullptr && *context.closed) next_look_ = now;
   return input;
 }
 
@@ -45,10 +43,11 @@ node::CancelCommands OpenCalls::TakeDisconnected(Micros now) {
   node::CancelCommands cancel;
   if (now < next_look_) return cancel;
   next_look_ = now + kCancelInterval;
-  for (const auto& [call, closed] : connections_) {
-    if (*closed) cancel.calls.emplace(call);
+  for (auto& [number, call] : calls_) {
+    if (call.closed == nullptr || !*call.closed) continue;
+    cancel.calls.emplace(number);
+    call.closed = nullptr;
   }
-  for (const node::CallHandle call : cancel.calls) connections_.erase(call.value);
   return cancel;
 }
 
@@ -56,18 +55,18 @@ void OpenCalls::Answer(Micros now, std::vector<node::ClientReply> replies,
                        const std::function<bool()>& lease_valid) {
   std::optional<bool> valid;
   for (node::ClientReply& reply : replies) {
-    write_times_.End(reply, now);
+    const auto it = calls_.find(reply.call.value);
+    CHECK(it != calls_.end()) << "call " << reply.call << " is not open";
+    Call call = std::move(it->second);
+    calls_.erase(it);
+    if (call.begun.has_value() && reply.outcome == node::ClientReply::Outcome::kReply)
+      write_times_.Add(now - *call.begun);
     if (reply.by_lease) {
       if (!valid.has_value()) valid = lease_valid();
       if (!*valid) reply.outcome = node::ClientReply::Outcome::kNotReady;
     }
     if (audit_ != nullptr) audit_->OnReply(reply);
-    const auto it = calls_.find(reply.call.value);
-    CHECK(it != calls_.end()) << "call " << reply.call << " is not open";
-    NodeClient::Done done = std::move(it->second);
-    calls_.erase(it);
-    connections_.erase(reply.call.value);
-    done(reply);
+    call.done(reply);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -26,7 +27,7 @@ class OpenCalls {
   explicit OpenCalls(AuditTrail* audit = nullptr) : audit_(audit) {}
 
   // These remember `done`, and return the input for the node.
-  node::ClientCommand Add(Micros now, ns::Command command, const CallContext& context,
+  node::ClientCommand Add(Micros now, ns::Command&& command, const CallContext& context,
                           NodeClient::Done done);
   node::ClientRead Add(ns::ReadRequest request, ns::Position seen, const CallContext& context,
                        NodeClient::Done done);
@@ -46,9 +47,16 @@ class OpenCalls {
   WriteTimes& write_times() { return write_times_; }
 
  private:
+  struct Call {
+    NodeClient::Done done;
+    std::optional<Micros> begun = {};  // of a command that is timed
+    rpc::ClosedFlag closed = nullptr;  // of a command that can still be cancelled
+  };
+
+  node::CallHandle Open(Call call);
+
   AuditTrail* audit_;
-  absl::flat_hash_map<uint64_t, NodeClient::Done> calls_;
-  absl::flat_hash_map<uint64_t, rpc::ClosedFlag> connections_;  // of commands, by call
+  absl::flat_hash_map<uint64_t, Call> calls_;
   Micros next_look_;
   uint64_t next_call_ = 1;
   WriteTimes write_times_;

@@ -30,11 +30,22 @@ TEST(OpenCalls, ReadsByAnExpiredLeaseAreNotReady) {
   EXPECT_EQ(calls.size(), 3u) << "those of the callbacks";
 }
 
+TEST(OpenCalls, OnlyAnsweredCommandsAreTimed) {
+  OpenCalls calls;
+  const auto ignore = [](const node::ClientReply&) {};
+  const auto command = [&] { return calls.Add(Micros(5), {}, {}, ignore).call; };
+  calls.Answer(Micros(9),
+               {{.call = command(), .outcome = Outcome::kNotLeader},
+                {.call = calls.Add(ns::ReadRequest(), {}, {}, ignore).call}},
+               nullptr);
+  EXPECT_EQ(calls.write_times().TakeP99(), std::nullopt);
+  calls.Answer(Micros(5 + 1900), {{.call = command()}}, nullptr);
+  EXPECT_DOUBLE_EQ(calls.write_times().TakeP99().value(), 0.002);
+}
+
 class AuthRecorder : public AuditTrail::Host {
  public:
-  std::optional<ns::FileStatus> FindFile(ns::NamespaceId, const std::string&) override {
-    return std::nullopt;
-  }
+  Ownership FindOwnership(ns::NamespaceId, const std::string&) override { return {}; }
   void Record(const AuditEvent& event) override { auth_service.push_back(event.auth); }
 
   std::vector<std::string> auth_service;

@@ -11,7 +11,7 @@
 namespace jfs::master {
 namespace {
 
-bool IsPlain(char c) { return c >= ' ' && c <= '~' && c != '\\' && c != '"'; }
+constexpr auto kIsPlain = [](char c) { return c >= ' ' && c <= '~' && c != '\\' && c != '"'; };
 
 void AppendUnit(uint32_t unit, std::string* out) { absl::StrAppendFormat(out, "\\u%04X", unit); }
 
@@ -33,7 +33,7 @@ void AppendEscaped(std::string_view text, std::string* out) {
   static constexpr std::string_view kSpecial = "\\\"\b\f\n\r\t", kLetters = "\\\"bfnrt";
   while (true) {
     const auto plain =
-        static_cast<size_t>(std::find_if_not(text.begin(), text.end(), IsPlain) - text.begin());
+        static_cast<size_t>(std::find_if_not(text.begin(), text.end(), kIsPlain) - text.begin());
     out->append(text.substr(0, plain));
     text.remove_prefix(plain);
     if (text.empty()) return;

@@ -1,7 +1,5 @@
 #include "server/master/audit/audit_log.h"
 
-#include <variant>
-
 #include "core/base/status_macros.h"
 #include "os/wall_clock.h"
 
@@ -15,17 +13,12 @@ absl::StatusOr<std::unique_ptr<AuditLog>> AuditLog::Open(const AuditConfig& conf
       new AuditLog(config.level, node, names_namespaces, std::move(file)));
 }
 
-std::optional<ns::FileStatus> AuditLog::FindFile(ns::NamespaceId ns, const std::string& path) {
-  if (node_->state() == nullptr) return std::nullopt;
-  const ns::ReadRequest request{.ns = ns,
-                                .caller = {.user = "", .groups = {}, .superuser = true},
-                                .query = ns::GetFileInfo{.path = path}};
-  ns::Reply reply;
+Ownership AuditLog::FindOwnership(ns::NamespaceId ns, const std::string& path) {
+  if (node_->state() == nullptr) return {};
   // After a read error, the line only lacks a field. The node meets the error by itself.
-  if (!node_->state()->Read(node_->rows(), request, &reply).ok()) return std::nullopt;
-  auto* const file = std::get_if<ns::FileStatus>(&reply.value);
-  if (file == nullptr) return std::nullopt;
-  return std::move(*file);
+  auto found = node_->state()->OwnershipAt(node_->rows(), ns, path).value_or(std::nullopt);
+  if (!found) return {};
+  return {std::move(found->owner), std::move(found->group), found->mode};
 }
 
 std::string AuditLog::NameOf(ns::NamespaceId ns) const {

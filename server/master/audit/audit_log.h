@@ -2,7 +2,6 @@
 #define SERVER_MASTER_AUDIT_AUDIT_LOG_H_
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -39,7 +38,7 @@ class AuditLog : private AuditTrail::Host {
         trail_(level, this) {}
 
   // AuditTrail::Host
-  std::optional<ns::FileStatus> FindFile(ns::NamespaceId ns, const std::string& path) override;
+  Ownership FindOwnership(ns::NamespaceId ns, const std::string& path) override;
   void Record(const AuditEvent& event) override;
 
   std::string NameOf(ns::NamespaceId ns) const;

@@ -78,12 +78,12 @@ void AuditTrail::OnReply(const node::ClientReply& reply) {
 void AuditTrail::AddOwnership(const ns::Reply& reply, AuditEvent* event) {
   const auto* const told = std::get_if<ns::FileStatus>(&reply.value);
   const std::string& path = event->target.empty() ? event->source : event->target;
-  std::optional<ns::FileStatus> file = told ? *told : host_->FindFile(event->ns, path);
-  if (!file) return;
+  Ownership found = told != nullptr ? Ownership{told->owner, told->group, told->mode}
+                                    : host_->FindOwnership(event->ns, path);
   Ownership& ownership = event->ownership;
-  if (!ownership.user) ownership.user = std::move(file->owner);
-  if (!ownership.group) ownership.group = std::move(file->group);
-  if (!ownership.mode) ownership.mode = file->mode;
+  if (!ownership.user) ownership.user = std::move(found.user);
+  if (!ownership.group) ownership.group = std::move(found.group);
+  if (!ownership.mode) ownership.mode = found.mode;
 }
 
 void AuditTrail::OnAdministration(const ns::Caller& caller, std::string_view method,

@@ -2,7 +2,6 @@
 #define SERVER_MASTER_AUDIT_AUDIT_TRAIL_H_
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,8 +23,8 @@ class AuditTrail {
   class Host {
    public:
     virtual ~Host() = default;
-    // Returns what is at `path` now, if anything.
-    virtual std::optional<ns::FileStatus> FindFile(ns::NamespaceId ns, const std::string& path) = 0;
+    // Returns the ownership of what is at `path` now. It is empty if there is nothing.
+    virtual Ownership FindOwnership(ns::NamespaceId ns, const std::string& path) = 0;
     virtual void Record(const AuditEvent& event) = 0;
   };
 

@@ -43,10 +43,9 @@ class AuditedWorld : private AuditTrail::Host {
   std::vector<std::string> lines;
 
  private:
-  std::optional<ns::FileStatus> FindFile(ns::NamespaceId, const std::string& path) override {
-    const ns::Reply reply = world.Ask(ns::GetFileInfo{.path = path});
-    const auto* file = std::get_if<ns::FileStatus>(&reply.value);
-    return file != nullptr ? std::optional(*file) : std::nullopt;
+  Ownership FindOwnership(ns::NamespaceId ns, const std::string& path) override {
+    const auto found = world.ns().OwnershipAt(world.store(), ns, path).value();
+    return found ? Ownership{found->owner, found->group, found->mode} : Ownership{};
   }
   void Record(const AuditEvent& event) override {
     const char* const verdict = !event.outcome_known ? "maybe" : event.allowed ? "yes" : "no";

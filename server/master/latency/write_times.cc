@@ -17,12 +17,7 @@ double WriteTimes::BoundOf(size_t bucket) {
   return kShortestWriteMicros * std::exp2(static_cast<double>(bucket) / kBucketsToDouble) / kSecond;
 }
 
-void WriteTimes::End(const node::ClientReply& reply, Micros now) {
-  const auto it = begun_.find(reply.call.value);
-  if (it == begun_.end()) return;
-  const Duration time = now - it->second;
-  begun_.erase(it);
-  if (reply.outcome != node::ClientReply::Outcome::kReply) return;
+void WriteTimes::Add(Duration time) {
   const double times = std::max(1.0, static_cast<double>(time) / kShortestWriteMicros);
   const auto bucket = static_cast<size_t>(std::ceil(std::log2(times) * kBucketsToDouble));
   ++counts_[std::min(bucket, kBuckets - 1)];

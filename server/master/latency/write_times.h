@@ -6,10 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "absl/container/flat_hash_map.h"
-
 #include "core/base/time.h"
-#include "core/node/io.h"
 #include "net/http/status_server.h"
 
 namespace jfs::master {
@@ -17,9 +14,7 @@ namespace jfs::master {
 // How long changes take: from the moment at which the node gets a command until it has the answer.
 class WriteTimes {
  public:
-  void Begin(node::CallHandle call, Micros now) { begun_[call.value] = now; }
-  // Ignores calls that have not begun. Counts only commands that were executed.
-  void End(const node::ClientReply& reply, Micros now);
+  void Add(Duration time);
 
   // Returns the time in seconds that 99 % of the changes since the last call took at most. It is up
   // to a fifth too high. Returns nothing if there were none.
@@ -31,7 +26,6 @@ class WriteTimes {
   static constexpr size_t kBuckets = 74;
   static double BoundOf(size_t bucket);
 
-  absl::flat_hash_map<uint64_t, Micros> begun_;
   std::array<uint64_t, kBuckets> counts_ = {}, taken_ = {};
   Duration sum_ = 0;
 };

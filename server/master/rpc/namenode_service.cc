@@ -128,7 +128,7 @@ void NameNodeService::Handle(RpcCall& call) {
   Execute(call, std::move(plan));
 }
 
-void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
+void NameNodeService::Execute(RpcCall& call, protocol::Plan&& plan) {
   if (RestsOnFacts(plan) && !call.RequireServing(*node_, plan.category)) return;
   if (plan.ns == 0) plan.ns = node_->NamespaceOf(call.listener);
 

@@ -48,7 +48,7 @@ class NameNodeService {
   // Looks at the calls again that have had provisional answers. Call it once a second.
   void AnswerHeldCalls();
   // REQUIRES: the call is counted, and the caller may do what is planned.
-  void Execute(RpcCall& call, protocol::Plan plan);
+  void Execute(RpcCall& call, protocol::Plan&& plan);
 
  private:
   struct HeldCall {

@@ -132,7 +132,7 @@ bool Responder::RefuseIfAnyNeedsRetry(std::span<const node::ClientReply> replies
   return !open();
 }
 
-ns::Command RpcCall::TakeCommand(ns::NamespaceId ns, ns::Operation operation) {
+ns::Command RpcCall::TakeCommand(ns::NamespaceId ns, ns::Operation&& operation) {
   return {.ns = ns,
           .caller = std::move(caller),
           .call = {.client = std::move(ipc.identity.client_id), .call = ipc.identity.call_id},

@@ -87,7 +87,7 @@ struct RpcCall {
 
   CallContext context() const { return {.auth = auth.get(), .closed = closed}; }
   // Moves the caller and the call's identity into a command.
-  ns::Command TakeCommand(ns::NamespaceId ns, ns::Operation operation);
+  ns::Command TakeCommand(ns::NamespaceId ns, ns::Operation&& operation);
   // Records a call that was denied, or a superuser's call that does not go to the node.
   void Audit(bool allowed, const ns::Operation* operation = nullptr) const;
 

@@ -5,19 +5,19 @@
 
 namespace jfs::master {
 
-void WriteShares::Add(node::ClientCommand command, std::vector<node::Input>* inputs) {
+void WriteShares::Add(node::ClientCommand&& command, std::vector<node::Input>* inputs) {
   Shares::value_type* const user = &*shares_.try_emplace(command.command.caller.user).first;
   if (user->second.weight < kWriteShare) return Pass(user, std::move(command), inputs);
   user->second.waiting.push_back(std::move(command));
 }
 
-void WriteShares::Pass(Shares::value_type* user, node::ClientCommand command,
+void WriteShares::Pass(Shares::value_type* user, node::ClientCommand&& command,
                        std::vector<node::Input>* inputs) {
   const ns::Operation& operation = command.command.operation;
   const uint64_t weight = node::WeightOf(operation) + extra_weight_(operation);
   user->second.weight += weight;
   in_flight_.emplace(command.call.value, InFlight{user, weight});
-  inputs->push_back(std::move(command));
+  inputs->emplace_back(std::move(command));
 }
 
 void WriteShares::OnReply(node::CallHandle call, std::vector<node::Input>* inputs) {

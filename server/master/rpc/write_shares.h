@@ -27,7 +27,7 @@ class WriteShares {
   explicit WriteShares(ExtraWeight extra_weight) : extra_weight_(std::move(extra_weight)) {}
 
   // Appends the command to `inputs`, now or in a later call of OnReply.
-  void Add(node::ClientCommand command, std::vector<node::Input>* inputs);
+  void Add(node::ClientCommand&& command, std::vector<node::Input>* inputs);
   // Call it for every reply of the node.
   void OnReply(node::CallHandle call, std::vector<node::Input>* inputs);
   // Drops those of the commands that wait here, and returns their replies.
@@ -44,7 +44,7 @@ class WriteShares {
     uint64_t weight;
   };
 
-  void Pass(Shares::value_type* user, node::ClientCommand command,
+  void Pass(Shares::value_type* user, node::ClientCommand&& command,
             std::vector<node::Input>* inputs);
 
   const ExtraWeight extra_weight_;

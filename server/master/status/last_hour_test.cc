@@ -7,13 +7,9 @@ namespace jfs::master {
 namespace {
 
 using testing::HasSubstr;
-using Outcome = node::ClientReply::Outcome;
 
-void Write(WriteTimes* writes, int count, Duration time, Outcome outcome = Outcome::kReply) {
-  for (int i = 0; i < count; ++i) {
-    writes->Begin(node::CallHandle(1), Micros(5));
-    writes->End({.call = node::CallHandle(1), .outcome = outcome}, Micros(5 + time));
-  }
+void Write(WriteTimes* writes, int count, Duration time) {
+  for (int i = 0; i < count; ++i) writes->Add(time);
 }
 
 TEST(WriteTimes, P99IsOfTheWritesSinceTheLastQuestion) {
@@ -24,8 +20,6 @@ TEST(WriteTimes, P99IsOfTheWritesSinceTheLastQuestion) {
   Write(&writes, 98, 0);
   Write(&writes, 2, 500 * kMillisecond);
   EXPECT_DOUBLE_EQ(writes.TakeP99().value(), 0.512);
-  Write(&writes, 5, 10, Outcome::kNotLeader);
-  writes.End({.call = node::CallHandle(2)}, Micros(9));  // a read
   EXPECT_EQ(writes.TakeP99(), std::nullopt);
   const net::Metric metric = writes.Describe();
   EXPECT_EQ(metric.buckets[2].samples, 197u);
