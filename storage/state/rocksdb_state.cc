@@ -248,13 +248,14 @@ absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* f
     const std::lock_guard<std::mutex> lock(mutex_);
     if (!failed_.ok()) return failed_;
     version = ingested_;
-    std::optional<WriteBuffer::Change> change = open_->Find(key);
-    for (auto older = sealed_.rbegin(); !change && older != sealed_.rend(); ++older) {
-      change = (*older)->Find(key);
+    std::optional<std::string> newest;
+    bool changed = open_->Find(key, &newest);
+    for (auto older = sealed_.rbegin(); !changed && older != sealed_.rend(); ++older) {
+      changed = (*older)->Find(key, &newest);
     }
-    if (change) {
-      *found = change->value.has_value();
-      if (*found) value->assign(*change->value);
+    if (changed) {
+      *found = newest.has_value();
+      if (*found) *value = *std::move(newest);
       return absl::OkStatus();
     }
   }
@@ -306,14 +307,21 @@ absl::Status RocksdbState::Write(const kv::WriteBatch& batch) {
   std::unique_lock<std::mutex> lock(mutex_);
   changed_.wait(lock, [this] { return sealed_.size() <= kMostSealedBuffers || !failed_.ok(); });
   if (!failed_.ok()) return failed_;
-  open_->Add(batch);
-  if (open_->bytes() >= options_.write_buffer_bytes) Seal();
+  const bool has_full = open_->Add(batch);
+  if (open_->bytes() >= options_.write_buffer_bytes) {
+    Seal();
+  } else if (has_full) {
+    to_insert_ = open_;
+    lock.unlock();
+    changed_.notify_all();
+  }
   return absl::OkStatus();
 }
 
 void RocksdbState::Seal() {
   if (open_->empty()) return;
   open_->Sort();
+  to_insert_ = nullptr;
   sealed_.push_back(std::exchange(open_, std::make_shared<WriteBuffer>()));
   changed_.notify_all();
 }
@@ -334,8 +342,13 @@ void RocksdbState::RunWriter() {
     std::shared_ptr<const WriteBuffer> buffer;
     {
       std::unique_lock<std::mutex> lock(mutex_);
-      changed_.wait(lock, [this] { return stop_ || !sealed_.empty(); });
+      changed_.wait(lock, [this] { return stop_ || to_insert_ != nullptr || !sealed_.empty(); });
       if (stop_) return;
+      if (const std::shared_ptr<WriteBuffer> open = std::exchange(to_insert_, nullptr)) {
+        lock.unlock();
+        open->InsertFull();
+        continue;
+      }
       buffer = sealed_.front();
     }
     absl::Status status = WaitForCompactions();
@@ -464,7 +477,7 @@ void RocksdbState::Abandon() {
   StopWriter();
   rocksdb::CancelAllBackgroundWork(db_.get(), /*wait=*/true);
   const std::lock_guard<std::mutex> lock(mutex_);
-  open_.reset();
+  open_ = to_insert_ = nullptr;
   sealed_.clear();
   failed_ = absl::FailedPreconditionError(absl::StrCat("the state in ", path_, " is closed"));
   db_.reset();

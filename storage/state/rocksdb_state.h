@@ -141,6 +141,7 @@ class RocksdbState : public kv::StateStore {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<WriteBuffer> open_ = std::make_shared<WriteBuffer>();
+  std::shared_ptr<WriteBuffer> to_insert_;  // open_, while it has work for the writer
   std::deque<std::shared_ptr<const WriteBuffer>> sealed_;  // the oldest first; newer than db_
   uint64_t ingested_ = 0;                                  // buffers that have left sealed_
   absl::Status failed_;                                    // the writer's error ends all access

@@ -44,7 +44,7 @@ std::string_view WriteBuffer::Row::key() const { return RestOf(record->key()); }
 WriteBuffer::Record* WriteBuffer::Keep(const Change& change, size_t value_room) {
   const size_t size = sizeof(Record) + change.key.size() + value_room;
   CHECK_LT(size, size_t{kDeleted});
-  bytes_ += size;
+  tree_bytes_ += size;
   auto* const record = new (memory_.allocate(size, alignof(Record)))
       Record{static_cast<uint32_t>(change.key.size()), static_cast<uint32_t>(value_room), 0};
   std::copy(change.key.begin(), change.key.end(), record->bytes());
@@ -52,32 +52,50 @@ WriteBuffer::Record* WriteBuffer::Keep(const Change& change, size_t value_room) 
   return record;
 }
 
-void WriteBuffer::Add(const kv::WriteBatch& batch) {
+bool WriteBuffer::Add(const kv::WriteBatch& batch) {
   ++additions_;
+  empty_ = empty_ && batch.empty();
+  uint64_t bytes = 0;
   for (const Change& change : batch.history()) {
-    kv::WriteBatch& unsorted = unsorted_[TreeOf(change.key)];
-    change.value ? unsorted.Put(change.key, *change.value) : unsorted.Delete(change.key);
-    if (unsorted.history().size() == 1) waiting_.push_back(&unsorted);
-    if (unsorted.history().size() >= kMostUnsortedRows || unsorted.bytes() >= kMostUnsortedBytes) {
-      std::erase(waiting_, &unsorted);
-      Insert(&unsorted);
-    }
+    const size_t tree = TreeOf(change.key);
+    if (collected_[tree].empty()) collecting_.push_back(tree);
+    collected_[tree].Add(change);
+    bytes += change.key.size() + change.value.value_or("").size();
   }
+  bytes_ += bytes;
+  return 0 < std::erase_if(collecting_, [this](size_t tree) {
+           kv::WriteBatch& collected = collected_[tree];
+           if (collected.history().size() < kMostUnsortedRows &&
+               collected.bytes() < kMostUnsortedBytes)
+             return false;
+           const std::lock_guard lock(mutex_);
+           if (!full_[tree].empty()) InsertWaiting();
+           std::swap(collected, full_[tree]);
+           waiting_.push_back(tree);
+           return true;
+         });
+}
+
+void WriteBuffer::InsertFull() {
+  const std::lock_guard lock(mutex_);
+  InsertWaiting();
 }
 
 void WriteBuffer::Sort() {
-  for (; !waiting_.empty(); waiting_.pop_back()) Insert(waiting_.back());
+  const std::lock_guard lock(mutex_);
+  InsertWaiting();
+  for (; !collecting_.empty(); collecting_.pop_back()) Insert(&collected_[collecting_.back()]);
 }
 
-uint64_t WriteBuffer::bytes() const {
-  uint64_t bytes = bytes_;
-  for (const kv::WriteBatch* const unsorted : waiting_) bytes += unsorted->bytes();
-  return bytes;
+void WriteBuffer::InsertWaiting() {
+  for (; !waiting_.empty(); waiting_.pop_back()) Insert(&full_[waiting_.back()]);
 }
 
 void WriteBuffer::Insert(kv::WriteBatch* unsorted) {
+  const uint64_t before = tree_bytes_ + unsorted->bytes();
   for (const Change& change : unsorted->changes()) Insert(change);
   unsorted->Clear();
+  bytes_ += tree_bytes_ - before;  // modulo 2^64: it may shrink
 }
 
 void WriteBuffer::Insert(const Change& change) {
@@ -89,7 +107,7 @@ void WriteBuffer::Insert(const Change& change) {
   const auto at = last ? tree.end() : tree.lower_bound(sought);
   if (last || less(sought, *at)) {
     tree.insert(at, Row{sought.head, Keep(change, size)});
-    bytes_ += kTreeBytes;
+    tree_bytes_ += kTreeBytes;
   } else if (size <= at->record->value_room) {
     at->record->Set(change.value);
   } else {
@@ -98,13 +116,19 @@ void WriteBuffer::Insert(const Change& change) {
   }
 }
 
-std::optional<WriteBuffer::Change> WriteBuffer::Find(std::string_view key) const {
-  const kv::WriteBatch& unsorted = unsorted_[TreeOf(key)];
-  if (const Change* const newest = unsorted.empty() ? nullptr : unsorted.Find(key)) return *newest;
-  const Tree& tree = trees_[TreeOf(key)];
-  const auto at = tree.find(kv::SoughtKey(RestOf(key)));
-  if (at == tree.end()) return std::nullopt;
-  return at->record->change();
+bool WriteBuffer::Find(std::string_view key, std::optional<std::string>* value) const {
+  const size_t tree = TreeOf(key);
+  const auto take = [value](const Change* change) {
+    if (change != nullptr) *value = change->value;
+    return change != nullptr;
+  };
+  if (take(collected_[tree].Find(key))) return true;
+  const std::lock_guard lock(mutex_);
+  if (take(full_[tree].Find(key))) return true;
+  const auto at = trees_[tree].find(kv::SoughtKey(RestOf(key)));
+  if (at == trees_[tree].end()) return false;
+  *value = at->record->change().value;
+  return true;
 }
 
 size_t WriteBuffer::rows() const {
@@ -118,7 +142,7 @@ WriteBuffer::Cursor::Cursor(const WriteBuffer* buffer, std::string_view lower)
       additions_(buffer->additions_),
       tree_(TreeOf(lower)),
       row_(buffer->trees_[tree_].lower_bound(kv::SoughtKey(RestOf(lower)))) {
-  CHECK(buffer->waiting_.empty()) << "the buffer is not sorted";
+  CHECK(buffer->collecting_.empty() && buffer->waiting_.empty()) << "the buffer is not sorted";
   LeaveEndOfTree();
 }
 

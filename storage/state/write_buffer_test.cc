@@ -1,8 +1,12 @@
 #include "storage/state/write_buffer.h"
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <optional>
+#include <stop_token>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -65,9 +69,9 @@ TEST(WriteBufferTest, ShowsWhatAMapWouldShow) {
       std::string wanted, got;
       bool exists = false, found = false;
       ASSERT_TRUE(expected.Get(lower, &wanted, &exists).ok());
-      if (const auto change = buffer->Find(lower)) {
-        found = change->value.has_value();
-        got = change->value.value_or("");
+      if (std::optional<std::string> value; buffer->Find(lower, &value)) {
+        found = value.has_value();
+        got = value.value_or("");
       } else {
         ASSERT_TRUE(below.Get(lower, &got, &found).ok());
       }
@@ -96,9 +100,39 @@ TEST(WriteBufferTest, ARowThatChangesAgainTakesNoMoreRoom) {
   buffer.Add(batch);
   buffer.Sort();
   EXPECT_EQ(buffer.bytes(), once);
-  EXPECT_EQ(buffer.Find("counter")->value, "999");
+  std::optional<std::string> value;
+  EXPECT_TRUE(buffer.Find("counter", &value));
+  EXPECT_EQ(value, "999");
   for (int i = 0; i < 100'000; ++i) buffer.Add(batch);
   EXPECT_LT(buffer.bytes(), 50'000u) << "it sorts by itself";
+}
+
+TEST(WriteBufferTest, TheNewestChangeIsFoundWhileAnotherThreadInserts) {
+  Random random(1);
+  WriteBuffer buffer;
+  std::map<std::string, std::string> expected;
+  const std::jthread inserter([&buffer](std::stop_token stop) {
+    for (; !stop.stop_requested(); std::this_thread::yield()) buffer.InsertFull();
+  });
+  const auto draw_key = [&] { return "k" + std::to_string(random.Below(5'000)); };
+  int handed_over = 0;
+  for (int step = 0; step < 5'000; ++step) {
+    kv::WriteBatch batch;
+    for (int i = 0; i < 16; ++i) {
+      const std::string key = draw_key();
+      batch.Put(key, expected[key] = std::to_string(step));
+    }
+    handed_over += buffer.Add(batch);
+    const std::string key = draw_key();
+    std::optional<std::string> value;
+    ASSERT_EQ(buffer.Find(key, &value), expected.contains(key));
+    if (value.has_value()) {
+      ASSERT_EQ(*value, expected[key]);
+    }
+  }
+  EXPECT_GT(handed_over, 10);
+  buffer.Sort();
+  EXPECT_EQ(buffer.rows(), expected.size());
 }
 
 TEST(WriteBufferDeathTest, AScanMustNotOutliveAWrite) {
