@@ -10,6 +10,9 @@
 namespace jfs::node {
 namespace {
 
+// On a slow network thousands of calls are uncommitted, and the pipeline must stay full.
+constexpr uint64_t kMostGatheredEntries = 2;
+
 ClientReply::Outcome OutcomeOf(const raft::ProposalOutcome& outcome) {
   if (outcome.fate == raft::ProposalOutcome::Fate::kUnknown) return ClientReply::Outcome::kUnknown;
   switch (outcome.reason) {
@@ -61,6 +64,14 @@ void Calls::AddInternal(ns::Operation operation, ns::NamespaceId ns) {
                              MakesRoom(command.operation)});
 }
 
+bool Calls::batch_ready() const {
+  if (!waiting()) return false;
+  // A few clients gain nothing by waiting.
+  if (uncommitted_ <= limits_.commands / 4) return true;
+  return waiting_.size() >=
+         std::min<uint64_t>(uncommitted_, kMostGatheredEntries * limits_.commands);
+}
+
 uint64_t Calls::decided_through() const {
   uint64_t undecided = std::min(next_number_, hold_);
   if (!waiting_.empty()) undecided = std::min(undecided, waiting_.front().number);
@@ -84,6 +95,7 @@ Calls::Proposal Calls::NextProposal(WallMillis wall, uint64_t elapsed_millis) {
     waiting_.pop_front();
   }
   ++last_id_;
+  uncommitted_ += proposed.calls.size();
   proposed_.emplace(last_id_, std::move(proposed));
   return Proposal{last_id_, SharedBytes(ns::EncodeCommandBatch(wall, elapsed_millis, commands))};
 }
@@ -93,6 +105,7 @@ void Calls::OnOutcome(const raft::ProposalOutcome& outcome, NodeId leader, Outpu
   CHECK(at != proposed_.end()) << "second outcome of proposal " << outcome.id;
   Proposed proposed = std::move(at->second);
   proposed_.erase(at);
+  uncommitted_ -= proposed.calls.size();
   if (outcome.fate == raft::ProposalOutcome::Fate::kCommitted) {
     committed_[outcome.first] = Committed{outcome.term, std::move(proposed)};
     return;
@@ -111,6 +124,7 @@ void Calls::OnApplied(raft::EntryId at, std::vector<ns::Reply> replies, Output* 
   committed_.erase(found);
   CHECK_EQ(committed.term, at.term);
   CHECK_EQ(committed.proposed.calls.size(), replies.size());
+  if (out->replies.empty()) out->replies.reserve(replies.size());
   for (size_t i = 0; i < replies.size(); ++i) {
     if (committed.proposed.calls[i] == CallHandle{}) continue;
     out->replies.push_back(ClientReply{.call = committed.proposed.calls[i],

@@ -48,6 +48,10 @@ class Calls {
 
   // Returns whether a call can be proposed.
   bool waiting() const { return !waiting_.empty() && waiting_.front().number < hold_; }
+  // Returns whether they should be proposed now. An entry costs every master a write and messages,
+  // whatever it holds. So while many calls are uncommitted, new ones wait until they are as many,
+  // or until those are decided, which they could not overtake anyway.
+  bool batch_ready() const;
 
   // Calls are numbered from 1, in the order in which they arrive and are proposed.
   // Returns the number of the next call.
@@ -108,6 +112,7 @@ class Calls {
   uint64_t next_number_ = 1;
   uint64_t hold_ = kNoHold;
   std::map<raft::ProposalId, Proposed> proposed_;
+  uint64_t uncommitted_ = 0;  // the calls in proposed_
   std::map<raft::LogIndex, Committed> committed_;
 };
 

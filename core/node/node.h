@@ -51,7 +51,7 @@ struct Config {
   // hold very few: each start opens a new one.
   uint64_t max_log_bytes = UINT64_MAX;
   uint64_t batch_bytes = 256 << 10;  // of commands in one log entry
-  uint32_t batch_commands = 64;
+  uint32_t batch_commands = 128;
   uint64_t max_command_bytes = 1 << 20;
   // Limits for applying entries in one step. The entry that exceeds a limit is still applied.
   //

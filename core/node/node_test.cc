@@ -415,6 +415,24 @@ TEST(CallsTest, CallsAreDecidedInTheOrderInWhichTheyCame) {
   EXPECT_EQ(calls.decided_through(), 6u);
 }
 
+TEST(CallsTest, CallsGatherWhileManyAreUncommitted) {
+  Calls calls({.commands = 8});
+  const auto add_until_ready = [&] {
+    int added = 0;
+    for (; !calls.batch_ready(); ++added) calls.AddInternal(ns::Advance{});
+    return added;
+  };
+  std::vector<raft::ProposalId> uncommitted;
+  for (const int expected : {1, 1, 1, 3, 6, 12, 12, 8}) {
+    EXPECT_EQ(add_until_ready(), expected);
+    uncommitted.push_back(calls.NextProposal(WallMillis(1), 0).id);
+  }
+  Output out;
+  for (const raft::ProposalId id : uncommitted)
+    calls.OnOutcome({.id = id, .fate = raft::ProposalOutcome::Fate::kUnknown}, NodeId(1), &out);
+  EXPECT_TRUE(calls.batch_ready()) << "the rest does not wait for new calls";
+}
+
 TEST(CallsTest, AnswersThatASnapshotJumpsOverAreUnknown) {
   Calls calls{BatchLimits()};
   Output out;

@@ -217,34 +217,38 @@ FileLeases& LeaderTasks::LeasesOfTerm(const StepContext& step) {
 
 template <typename Op>
 absl::StatusOr<bool> LeaderTasks::CheckLeaseAt(const StepContext& step, ns::NamespaceId ns,
-                                               Op* op) {
-  op->expired_lease = 0;  // only the leader may set it, not a client
+                                               const Op& op, ns::LeaseId* expired) {
   FileLeases& leases = LeasesOfTerm(step);
   // A release in flight would also close the new file.
-  if (!leases.RenewOpener(op->client_name, step.now)) return false;
+  if (!leases.RenewOpener(op.client_name, step.now)) return false;
   if (!leases.AnyPastSoftLimit(step.now)) return true;
   const absl::StatusOr<std::optional<ns::Namespace::LeaseInfo>> lease =
-      state().LeaseAt(applier_->rows(), ns, op->path);
+      state().LeaseAt(applier_->rows(), ns, op.path);
   if (!lease.ok()) return Annotate("cannot read the state", lease.status());
-  if (lease->has_value() && (*lease)->holder != op->client_name) {
-    op->expired_lease = leases.Check(**lease, calls_->next_number(), step.now);
+  if (lease->has_value() && (*lease)->holder != op.client_name) {
+    *expired = leases.Check(**lease, calls_->next_number(), step.now);
   }
   return true;
 }
 
-absl::StatusOr<bool> LeaderTasks::CheckLease(const StepContext& step, ns::Command* command) {
-  return std::visit<absl::StatusOr<bool>>(
-      Overload{
-          [&](ns::Create& op) { return CheckLeaseAt(step, command->ns, &op); },
-          [&](ns::Append& op) { return CheckLeaseAt(step, command->ns, &op); },
-          [&](ns::Truncate& op) { return CheckLeaseAt(step, command->ns, &op); },
+absl::StatusOr<bool> LeaderTasks::CheckLease(const StepContext& step, const ns::Command& command,
+                                             std::optional<ns::Command>* amended) {
+  return std::visit(
+      [&]<typename Op>(const Op& op) -> absl::StatusOr<bool> {
+        if constexpr (requires { op.expired_lease; }) {
+          ns::LeaseId expired = 0;  // only the leader may set it, not a client
+          JFS_ASSIGN_OR_RETURN(const bool allowed, CheckLeaseAt(step, command.ns, op, &expired));
+          if (expired != op.expired_lease)
+            std::get<Op>(amended->emplace(command).operation).expired_lease = expired;
+          return allowed;
+        } else if constexpr (std::is_same_v<Op, ns::RecoverLease>) {
           // The file may get a lease of this client while its last block is recovered.
-          [&](ns::RecoverLease& op) {
-            return LeasesOfTerm(step).RenewOpener(op.client_name, step.now);
-          },
-          [](const auto&) { return true; },
+          return LeasesOfTerm(step).RenewOpener(op.client_name, step.now);
+        } else {
+          return true;
+        }
       },
-      command->operation);
+      command.operation);
 }
 
 bool LeaderTasks::RenewLeases(const StepContext& step, const std::vector<std::string>& holders) {

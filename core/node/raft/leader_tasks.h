@@ -39,10 +39,12 @@ class LeaderTasks {
   Micros NextDeadline(raft::Term term) const;
 
   // A call that opens a file renews the lease of its client. If another client writes the file,
-  // this records in `command` whether that client's lease has expired. An error is a failed read.
+  // the command must say whether that client's lease has expired. `*amended` is set if that differs
+  // from `command`. An error is a failed read.
   //
   // Both return false if the client must retry: a proposal that may end its lease is undecided.
-  absl::StatusOr<bool> CheckLease(const StepContext& step, ns::Command* command);
+  absl::StatusOr<bool> CheckLease(const StepContext& step, const ns::Command& command,
+                                  std::optional<ns::Command>* amended);
   bool RenewLeases(const StepContext& step, const std::vector<std::string>& holders);
 
   // Proposes a new access time; a follower forwards it to the leader. The reader does not wait for
@@ -85,7 +87,8 @@ class LeaderTasks {
   ns::SetLimits WantedLimits() const;
   void UpdateLimits(const StepContext& step);
   template <typename Op>
-  absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns, Op* op);
+  absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns, const Op& op,
+                                    ns::LeaseId* expired);
   void ReleaseExpiredLeases(const StepContext& step);
 
   const Config& config_;

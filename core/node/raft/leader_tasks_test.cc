@@ -60,9 +60,9 @@ TEST_F(LeaderTasksTest, OnlyTheLeaderDeclaresALeaseExpired) {
   log_.Run(ns::CreateNamespace{"test"});
   ns::Create create{.path = "/f", .client_name = "writer"};
   create.expired_lease = 7;
-  ns::Command command{.operation = create};
-  EXPECT_TRUE(tasks_.CheckLease(step_, &command).value_or(false));
-  EXPECT_EQ(std::get<ns::Create>(command.operation).expired_lease, 0u);
+  std::optional<ns::Command> amended;
+  EXPECT_TRUE(tasks_.CheckLease(step_, {.operation = create}, &amended).value_or(false));
+  EXPECT_EQ(std::get<ns::Create>(amended.value().operation).expired_lease, 0u);
 }
 
 TEST_F(LeaderTasksTest, AnAccessTimeIsProposedOnceOrForwarded) {

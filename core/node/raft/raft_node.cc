@@ -254,7 +254,7 @@ void RaftNode::OnMirrorIdentified(const MirrorIdentified& found) {
   mirror_.OnIdentified(found.status);
 }
 
-void RaftNode::OnClientCommand(ClientCommand call) {
+void RaftNode::OnClientCommand(const ClientCommand& call) {
   const StepContext step = context();
   const ns::Operation& operation = call.command.operation;
   ClientReply refusal{.call = call.call, .leader = step.raft.leader};
@@ -284,7 +284,7 @@ void RaftNode::OnClientCommand(ClientCommand call) {
   } else if (mirror_wait_.late()) {
     refusal = mirror_wait_.Refusal(call.call);
   } else {
-    const absl::StatusOr<bool> admitted = Admit(step, &call);
+    const absl::StatusOr<bool> admitted = Admit(step, call);
     if (admitted.value_or(false)) return;
     CheckState(admitted.status());
     refusal.outcome = ClientReply::Outcome::kNotReady;
@@ -304,26 +304,32 @@ std::optional<ns::Reply> RaftNode::RefuseIfTooNew(const ns::Operation& operation
   return ns::Reply{.code = ns::Code::kMasterTooOld, .arguments = {absl::StrCat(old.value)}};
 }
 
-absl::StatusOr<bool> RaftNode::Admit(const StepContext& step, ClientCommand* call) {
+absl::StatusOr<bool> RaftNode::Admit(const StepContext& step, const ClientCommand& call) {
   JFS_ASSIGN_OR_RETURN(
       const bool too_much,
-      state()->ExceedsRetryCacheShare(rows(), call->command, config_.retry_cache_bytes_per_user));
+      state()->ExceedsRetryCacheShare(rows(), call.command, config_.retry_cache_bytes_per_user));
   if (too_much) {
     out_.replies.push_back(
-        {.call = call->call,
+        {.call = call.call,
          .outcome = ClientReply::Outcome::kBusy,
          .reply = {
              .arguments = {"This user's writes have filled their share of the retry cache."}}});
     return true;
   }
-  JFS_ASSIGN_OR_RETURN(std::optional<ns::SubtreeCheck> check, subtrees_.Find(call->command));
+  JFS_ASSIGN_OR_RETURN(std::optional<ns::SubtreeCheck> check, subtrees_.Find(call.command));
   if (check.has_value()) {
-    subtrees_.Add(step, std::move(*call), *std::move(check));
+    subtrees_.Add(step, call, *std::move(check));
     return true;
   }
-  JFS_ASSIGN_OR_RETURN(const bool allowed, leader_tasks_.CheckLease(step, &call->command));
-  if (allowed) calls_.Add(*call, &out_);
-  return allowed;
+  std::optional<ns::Command> amended;
+  JFS_ASSIGN_OR_RETURN(const bool allowed, leader_tasks_.CheckLease(step, call.command, &amended));
+  if (!allowed) return false;
+  if (amended.has_value()) {
+    calls_.Add({call.call, *std::move(amended)}, &out_);
+  } else {
+    calls_.Add(call, &out_);
+  }
+  return true;
 }
 
 void RaftNode::OnChangeMasters(const ChangeMasters& change) {
@@ -571,7 +577,7 @@ void RaftNode::ProposeWaiting() {
   if (!step.leads()) {
     return calls_.RefuseWaiting(ClientReply::Outcome::kNotLeader, step.raft.leader, &out_);
   }
-  while (calls_.waiting()) {
+  while (calls_.batch_ready()) {
     // Each proposal is a step of Raft, and can change this.
     const bool disks_low = raft_->role_summary().disks_low;
     if (disks_low) calls_.RefuseWithoutRoom(&out_);

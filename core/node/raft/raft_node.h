@@ -73,9 +73,9 @@ class RaftNode final : public Node {
   void HandleWhileRecovering(const Input& input);
   void Handle(const Input& input);
   void OnMirrorIdentified(const MirrorIdentified& found);
-  void OnClientCommand(ClientCommand call);
+  void OnClientCommand(const ClientCommand& call);
   // Returns false if the client must retry. An error is a failed read.
-  absl::StatusOr<bool> Admit(const StepContext& step, ClientCommand* call);
+  absl::StatusOr<bool> Admit(const StepContext& step, const ClientCommand& call);
   std::optional<ns::Reply> RefuseIfTooNew(const ns::Operation& operation) const;
   void OnChangeMasters(const ChangeMasters& change);
   absl::Status CheckChange(const raft::ChangeRequest& request) const;
