@@ -16,16 +16,23 @@ PROGRAMS = ["namespaced", "storaged", "jindo"]
 
 
 class Proxy:
-    """far/far.go in front of a store, until `stack` ends."""
+    """far/far.go in front of a store, until `stack` ends. `route` has the settings that lead through it."""
 
-    def __init__(self, work, store, stack):
+    def __init__(self, work, store, stack, https=False):
         if not (work / "far").exists():
             run("go", "build", "-o", work / "far", SOURCES / "far.go").must()
-        port = free_port()
-        self.endpoint = f"http://127.0.0.1:{port}"
-        self.count_url = f"{self.endpoint}/__count"
-        stack.enter_context(spawn(work / "far", "-listen", f"127.0.0.1:{port}", "-store", store.endpoint))
-        wait_for("the proxy", lambda: listens(port), 30)
+        ports, flags = [free_port()], []
+        self.route = {"endpoint": f"http://127.0.0.1:{ports[0]}"}
+        self.count_url = f"{self.route['endpoint']}/__count"
+        if https:
+            ports.append(free_port())
+            pem = work / f"far-{ports[1]}.pem"
+            run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext", "subjectAltName=IP:127.0.0.1",
+                "-keyout", pem, "-out", pem).must()
+            self.route = {"endpoint": f"https://127.0.0.1:{ports[1]}", "ca_file": pem}
+            flags = ["-listen-tls", f"127.0.0.1:{ports[1]}", "-pem", pem]
+        stack.enter_context(spawn(work / "far", "-listen", f"127.0.0.1:{ports[0]}", "-store", store.endpoint, *flags))
+        wait_for("the proxy", lambda: all(map(listens, ports)), 30)
 
     def take_counts(self):
         """Returns the requests by method, `bytes-up` and `bytes-down` since the last call."""

@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 
 /**
  * The client of bench/beside_hdfs. For each line {@code OPERATION DIRECTORY COUNT THREADS BYTES} of its input, it runs the
  * operation COUNT times, and prints the milliseconds for all of them, followed by what they found out. Settings come from -D.
+ * The operation {@code neighbor} prints a percentile instead.
  *
  * <p>The files of a directory are called 0, 1 and so on. Each holds repetitions of {@code Loads.data}, so every read is verified.
  */
@@ -124,15 +127,40 @@ public class Operations {
     return found;
   }
 
+  /** Writes files, and returns the 99th percentile of another user's mkdirs meanwhile, in milliseconds. */
+  static double neighborLatency(FileSystem fs, Path directory, int count, int threads, long bytes) throws Exception {
+    Path home = new Path(directory, "neighbor");
+    FileSystem.mkdirs(fs, home, FsPermission.getDirDefault());
+    try (var neighbor = FileSystem.newInstance(fs.getUri(), fs.getConf(), "nobody")) {
+      neighbor.mkdirs(new Path(home, "connected"));
+      var writers = new FutureTask<>(() -> run(fs, "write", directory, count, threads, bytes));
+      new Thread(writers).start();
+      List<Long> nanoseconds = new ArrayList<>();
+      do {
+        long start = System.nanoTime();
+        neighbor.mkdirs(new Path(home, "" + nanoseconds.size()));
+        nanoseconds.add(System.nanoTime() - start);
+      } while (!writers.isDone());
+      writers.get();
+      Collections.sort(nanoseconds);
+      return nanoseconds.get(nanoseconds.size() * 99 / 100) / 1e6;
+    }
+  }
+
   public static void main(String[] args) {
     try (var input = new BufferedReader(new InputStreamReader(System.in))) {
       for (String line; (line = input.readLine()) != null; ) {
         String[] words = line.split(" ");
         URI directory = URI.create(words[1]);
         FileSystem fs = client(directory, words[0].equals("checksum-crc") ? "COMPOSITE_CRC" : "MD5MD5CRC");
+        int count = Integer.parseInt(words[2]), threads = Integer.parseInt(words[3]);
+        long bytes = Long.parseLong(words[4]);
+        if (words[0].equals("neighbor")) {
+          System.out.println(neighborLatency(fs, new Path(directory), count, threads, bytes));
+          continue;
+        }
         long start = System.nanoTime();
-        String[] found = run(fs, words[0], new Path(directory), Integer.parseInt(words[2]), Integer.parseInt(words[3]),
-            Long.parseLong(words[4]));
+        String[] found = run(fs, words[0], new Path(directory), count, threads, bytes);
         double milliseconds = (System.nanoTime() - start) / 1e6;
         System.out.println(milliseconds + " " + String.join(" ", found));
       }

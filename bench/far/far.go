@@ -3,6 +3,7 @@
 package main
 
 import (
+	"crypto/tls"
 	"encoding/json"
 	"flag"
 	"io"
@@ -36,6 +37,8 @@ func main() {
 	store := flag.String("store", "http://127.0.0.1:30901", "the real store")
 	delay := flag.Duration("delay", 25*time.Millisecond, "before each request is passed on")
 	rate := flag.Float64("rate", 80e6, "bytes a second of one request")
+	listenTLS := flag.String("listen-tls", "", "a second address, for HTTPS")
+	pem := flag.String("pem", "", "the file with its certificate and key")
 	flag.Parse()
 	target, _ := url.Parse(*store)
 	var lock sync.Mutex
@@ -50,7 +53,7 @@ func main() {
 		r.Body = &paced{r.Body, time.Now(), 0, *rate, add("bytes-down")}
 		return nil
 	}
-	panic(http.ListenAndServe(*listen, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/__count" {
 			lock.Lock()
 			json.NewEncoder(w).Encode(counts)
@@ -64,5 +67,11 @@ func main() {
 			r.Body = &paced{r.Body, time.Now(), 0, *rate, add("bytes-up")}
 		}
 		proxy.ServeHTTP(w, r)
-	})))
+	})
+	if *listenTLS != "" {
+		// S3 does not offer HTTP/2.
+		server := http.Server{Addr: *listenTLS, Handler: handler, TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){}}
+		go func() { panic(server.ListenAndServeTLS(*pem, *pem)) }()
+	}
+	panic(http.ListenAndServe(*listen, handler))
 }
