@@ -8,6 +8,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/hash/hash.h"
+#include "absl/strings/string_view.h"
 
 namespace jfs {
 
@@ -49,7 +50,8 @@ class LookupMap : private absl::flat_hash_map<Key, Value> {
 // A hash that hostile input cannot make collide. It differs between processes, so it may decide
 // only where something is kept in memory.
 inline uint32_t LookupHash(std::string_view bytes) {
-  return static_cast<uint32_t>(absl::Hash<std::string_view>()(bytes));
+  // For a std::string_view, Debian's Abseil would use std::hash, which has no seed.
+  return static_cast<uint32_t>(absl::Hash<absl::string_view>()({bytes.data(), bytes.size()}));
 }
 
 // A key that points to bytes elsewhere, and keeps their hash. So a large map is rehashed, and most

@@ -340,7 +340,8 @@ TEST(NodeTest, DutiesGoOnWhileApplyingTrailsWhatIsCommitted) {
   uint64_t least_behind = UINT64_MAX;
   for (int step = 0; step < 200 && !finished; ++step) {
     // More than fit into one entry.
-    for (int i = 0; i < 70; ++i) cluster.Send(leader, ns::Mkdirs{.path = "/x"});
+    for (uint32_t i = 0; i < 2 * Config().batch_commands; ++i)
+      cluster.Send(leader, ns::Mkdirs{.path = "/x"});
     if (step == 20) {
       cluster.Send(leader, ns::Delete{.path = "/a", .recursive = true});
       cluster.Send(leader, ns::Delete{.path = "/c", .recursive = true});
