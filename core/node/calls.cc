@@ -117,7 +117,8 @@ void Calls::OnOutcome(const raft::ProposalOutcome& outcome, NodeId leader, Outpu
   }
 }
 
-void Calls::OnApplied(raft::EntryId at, std::vector<ns::Reply> replies, Output* out) {
+void Calls::OnApplied(raft::EntryId at, std::vector<ns::Reply> replies, Output* out,
+                      ns::Ownerships ownerships) {
   const auto found = committed_.find(at.index);
   if (found == committed_.end()) return;
   const Committed committed = std::move(found->second);
@@ -132,6 +133,7 @@ void Calls::OnApplied(raft::EntryId at, std::vector<ns::Reply> replies, Output* 
                                        .reply = std::move(replies[i]),
                                        .at = at,
                                        .ordinal = static_cast<uint32_t>(i)});
+    if (!ownerships.empty()) out->replies.back().ownership = std::move(ownerships[i]);
   }
 }
 

@@ -72,7 +72,11 @@ class Calls {
   // OnApplied.
   void OnOutcome(const raft::ProposalOutcome& outcome, NodeId leader, Output* out);
   // Answers the calls of the entry `at`, which was applied with one reply for each command.
-  void OnApplied(raft::EntryId at, std::vector<ns::Reply> replies, Output* out);
+  // `ownerships` has as many elements, or none.
+  void OnApplied(raft::EntryId at, std::vector<ns::Reply> replies, Output* out,
+                 ns::Ownerships ownerships = {});
+  // Returns whether OnApplied would answer calls.
+  bool Awaits(raft::LogIndex index) const { return committed_.contains(index); }
   // Answers the committed calls up to `at` with kUnknown: a snapshot has their effects, not their
   // replies.
   void OnInstalled(raft::EntryId at, Output* out);

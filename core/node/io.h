@@ -284,6 +284,7 @@ struct ClientReply {
   // A read that was answered without the leader. It is as new as ClientRead::seen, or newer.
   bool by_follower = false;
   absl::Status change = {};  // why ChangeMasters is refused. Aborted: the revision is stale
+  std::optional<ns::Ownership> ownership = {};  // after a command with Audit::kLineWithOwner
 };
 
 struct Output {

@@ -330,6 +330,19 @@ TEST(NodeTest, AClockThatNobodyConfirmsGivesNoTime) {
   EXPECT_LT(mtime(next, "/b"), before + 60'000);
 }
 
+TEST(NodeTest, AReplyHasTheOwnershipRightAfterItsCommand) {
+  Cluster cluster(1);
+  const size_t leader = cluster.AwaitLeader();
+  const CallHandle made = cluster.Send(leader, ns::Mkdirs{.path = "/a", .mode = 0750});
+  const CallHandle moved = cluster.Send(leader, ns::Rename2{.source = "/a", .target = "/b"});
+  const CallHandle opened = cluster.Send(leader, ns::SetPermission{"/b", 0777});
+  const CallHandle deleted = cluster.Send(leader, ns::Delete{"/b"});
+  EXPECT_FALSE(cluster.Await(deleted).ownership.has_value());
+  EXPECT_EQ(cluster.Await(made).ownership.value().mode, 0750);
+  EXPECT_EQ(cluster.Await(moved).ownership.value().mode, 0750);
+  EXPECT_EQ(cluster.Await(opened).ownership.value().mode, 0777);
+}
+
 TEST(NodeTest, DutiesGoOnWhileApplyingTrailsWhatIsCommitted) {
   Cluster cluster(1, /*apply_entries_per_step=*/1);
   const size_t leader = cluster.AwaitLeader();

@@ -248,6 +248,30 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   return reply;
 }
 
+absl::StatusOr<std::optional<Ownership>> FindOwnership(Transaction* tx, const Command& command,
+                                                       const Reply& reply) {
+  if (reply.code != Code::kOk) return std::nullopt;
+  const std::optional<AuditText> text = std::visit(
+      []<typename Op>([[maybe_unused]] const Op& op) -> std::optional<AuditText> {
+        if constexpr (Op::kInfo.audit == Audit::kLineWithOwner) return op.AuditAs();
+        return std::nullopt;
+      },
+      command.operation);
+  if (!text) return std::nullopt;
+  if (const auto* const told = std::get_if<FileStatus>(&reply.value))
+    return Ownership{told->owner, told->group, told->mode};
+  Directory* const root = tx->state().Root(command.ns);
+  if (root == nullptr) return std::nullopt;
+  Resolved at;
+  JFS_ASSIGN_OR_RETURN(
+      const std::optional<Reply> refused,
+      Walk(tx->state(), tx->view(), {.superuser = true}, root,
+           text->target.empty() ? text->source : text->target, Purpose::kRead, "", &at));
+  if (refused || !at.exists()) return std::nullopt;
+  const Attributes inode = at.attributes();
+  return Ownership{std::string(inode.owner), std::string(inode.group), inode.mode};
+}
+
 // Sets `verdict` if `rows` rows suffice to check the subtree at `path`, and else returns the check.
 Namespace::LargeCheck TrySubtree(const State& state, const kv::View& view, NamespaceId ns,
                                  const Caller& caller, const std::string& path,
@@ -278,7 +302,7 @@ class Namespace::Impl {
   explicit Impl(std::unique_ptr<State> state) : state_(std::move(state)) {}
 
   absl::Status Apply(const kv::View& view, uint64_t index, std::string_view payload,
-                     kv::WriteBatch* batch, std::vector<Reply>* replies) {
+                     kv::WriteBatch* batch, std::vector<Reply>* replies, Ownerships* ownerships) {
     // The whole entry is decoded before any of it is applied.
     JFS_ASSIGN_OR_RETURN(const CommandBatch entry, DecodeCommandBatch(payload));
     CountersRecord& counters = state_->counters;
@@ -296,8 +320,12 @@ class Namespace::Impl {
     }
     uint32_t ordinal = 0;
     replies->reserve(replies->size() + entry.commands.size());
+    if (ownerships != nullptr) ownerships->reserve(entry.commands.size());
     for (const Command& command : entry.commands) {
       JFS_ASSIGN_OR_RETURN(Reply reply, ApplyCommand(&tx, index, ordinal, command));
+      if (ownerships != nullptr) {
+        JFS_ASSIGN_OR_RETURN(ownerships->emplace_back(), FindOwnership(&tx, command, reply));
+      }
       replies->push_back(std::move(reply));
       ++ordinal;
     }
@@ -339,8 +367,9 @@ absl::StatusOr<std::unique_ptr<Namespace>> Namespace::Open(const kv::View& view,
 }
 
 absl::Status Namespace::Apply(const kv::View& view, uint64_t index, std::string_view payload,
-                              kv::WriteBatch* batch, std::vector<Reply>* replies) {
-  return impl_->Apply(view, index, payload, batch, replies);
+                              kv::WriteBatch* batch, std::vector<Reply>* replies,
+                              Ownerships* ownerships) {
+  return impl_->Apply(view, index, payload, batch, replies, ownerships);
 }
 
 absl::Status Namespace::Read(const kv::View& view, const ReadRequest& request, Reply* reply) const {
@@ -487,20 +516,6 @@ absl::StatusOr<std::optional<Namespace::LeaseInfo>> Namespace::LeaseAt(
   JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
   if (!at || !at->is_file() || !at->file->record.file.open) return std::nullopt;
   return LeaseOf(at->file->record.file.id);
-}
-
-absl::StatusOr<std::optional<Namespace::Ownership>> Namespace::OwnershipAt(
-    const kv::View& view, NamespaceId ns, const std::string& path) const {
-  const State& state = impl_->state();
-  Directory* const root = state.Root(ns);
-  if (root == nullptr) return std::nullopt;
-  state.TrimTree();
-  Resolved at;
-  JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
-                       Walk(state, view, {.superuser = true}, root, path, Purpose::kRead, "", &at));
-  if (refused || !at.exists()) return std::nullopt;
-  const Attributes inode = at.attributes();
-  return Ownership{std::string(inode.owner), std::string(inode.group), inode.mode};
 }
 
 Namespace::MirrorStatus Namespace::mirror() const {

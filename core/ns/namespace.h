@@ -45,7 +45,8 @@ class Namespace {
   ~Namespace();
 
   // Applies the log entry at `index`. `payload` is an encoded CommandBatch (codec.h). Appends one
-  // reply for each command. Refusals by the rules of the namespace are replies.
+  // reply for each command. Refusals by the rules of the namespace are replies. `ownerships`, if
+  // given, also gets one element for each.
   //
   // `view` is the store. *batch has the changes of earlier entries that are not in the store yet.
   // Apply reads through the batch and adds to it, so that several entries can share one. Memory is
@@ -56,7 +57,8 @@ class Namespace {
   // read error of the view, corruption (DataLoss), or a command that this version does not know
   // (Unimplemented). REQUIRES: indexes rise.
   absl::Status Apply(const kv::View& view, uint64_t index, std::string_view payload,
-                     kv::WriteBatch* batch, std::vector<Reply>* replies);
+                     kv::WriteBatch* batch, std::vector<Reply>* replies,
+                     Ownerships* ownerships = nullptr);
 
   // Answers a read from the state after the last Apply. `view` must show that state: the store,
   // below a kv::Overlay with the changes that are not written yet. The status means the same as for
@@ -134,15 +136,6 @@ class Namespace {
   // error.
   absl::StatusOr<std::optional<LeaseInfo>> LeaseAt(const kv::View& view, NamespaceId ns,
                                                    const std::string& path) const;
-
-  // Returns owner, group and mode of what the path leads to, if anything, without checking any
-  // permission. A status is a read error.
-  struct Ownership {
-    std::string owner, group;
-    uint16_t mode = 0;
-  };
-  absl::StatusOr<std::optional<Ownership>> OwnershipAt(const kv::View& view, NamespaceId ns,
-                                                       const std::string& path) const;
 
   // Says whether there is a mirror, how far it is, and what waits for it. `trim_pending`: there are
   // rows that the mirror has already. Each log entry removes some.

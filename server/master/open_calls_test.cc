@@ -45,7 +45,6 @@ TEST(OpenCalls, OnlyAnsweredCommandsAreTimed) {
 
 class AuthRecorder : public AuditTrail::Host {
  public:
-  Ownership FindOwnership(ns::NamespaceId, const std::string&) override { return {}; }
   void Record(const AuditEvent& event) override { auth_service.push_back(event.auth); }
 
   std::vector<std::string> auth_service;

@@ -87,7 +87,12 @@ void Applier::Commit(raft::IndexRange range) {
 absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::LogIndex)> entry_at,
                                      const raft::Membership& membership, Calls* calls,
                                      Output* out) {
-  std::vector<std::pair<raft::EntryId, std::vector<ns::Reply>>> results;
+  struct Result {
+    raft::EntryId at;
+    std::vector<ns::Reply> replies;
+    ns::Ownerships ownerships;
+  };
+  std::vector<Result> results;
   batch_.Clear();
   uint32_t entries = 0;
   uint64_t commands = 0;
@@ -102,8 +107,10 @@ absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::
     bytes += entry->payload.size();
     if (entry->kind == raft::EntryKind::kCommand) {
       std::vector<ns::Reply> replies;
+      ns::Ownerships ownerships;
       const absl::Status status =
-          namespace_->Apply(*store_, at.index.value, entry->payload.view(), &batch_, &replies);
+          namespace_->Apply(*store_, at.index.value, entry->payload.view(), &batch_, &replies,
+                            calls->Awaits(at.index) ? &ownerships : nullptr);
       if (!status.ok()) {
         return Annotate(
             absl::StrCat("cannot apply log entry ", at.index.value, " of term ", at.term.value),
@@ -111,7 +118,7 @@ absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::
       }
       commands += replies.size();
       commands_applied_ += replies.size();
-      results.emplace_back(at, std::move(replies));
+      results.push_back({at, std::move(replies), std::move(ownerships)});
     }
     applied_ = at;
   }
@@ -128,7 +135,8 @@ absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::
   // The entries may have renamed a namespace or decided about the mirror.
   WarnOfFormerNames(out);
   JFS_RETURN_IF_ERROR(CheckMirror());
-  for (auto& [at, replies] : results) calls->OnApplied(at, std::move(replies), out);
+  for (auto& [at, replies, ownerships] : results)
+    calls->OnApplied(at, std::move(replies), out, std::move(ownerships));
   return absl::OkStatus();
 }
 

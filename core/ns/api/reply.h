@@ -578,6 +578,13 @@ struct Reply {
   friend bool operator==(const Reply&, const Reply&) = default;
 };
 
+// Of the file that a command has changed, right after it. It is for the audit log, and not stored.
+struct Ownership {
+  std::string owner, group;
+  uint16_t mode = 0;
+};
+using Ownerships = std::vector<std::optional<Ownership>>;
+
 }  // namespace jfs::ns
 
 #endif  // CORE_NS_API_REPLY_H_

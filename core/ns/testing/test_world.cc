@@ -98,8 +98,9 @@ Reply TestWorld::Run(Operation operation, Caller caller, CallId call) {
 std::vector<Reply> TestWorld::Run(const CommandBatch& batch) {
   kv::WriteBatch changes;
   std::vector<Reply> replies;
-  const absl::Status status =
-      namespace_->Apply(store_, ++index, EncodeCommandBatch(batch), &changes, &replies);
+  ownerships.clear();
+  const absl::Status status = namespace_->Apply(store_, ++index, EncodeCommandBatch(batch),
+                                                &changes, &replies, &ownerships);
   CHECK(status.ok()) << status.ToString();
   CHECK_EQ(replies.size(), batch.commands.size());
   CHECK(store_.Write(changes).ok());

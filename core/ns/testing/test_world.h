@@ -65,6 +65,7 @@ class TestWorld {
   kv::MemoryStore& store() { return store_; }
   const kv::MemoryStore& store() const { return store_; }
   uint64_t wall = 1'000'000;
+  Ownerships ownerships;        // of the last entry
   uint64_t elapsed_millis = 0;  // for the batches that Run makes itself
   uint64_t index = 0;           // of the last entry
 

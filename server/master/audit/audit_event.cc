@@ -23,12 +23,11 @@ std::string ShowPath(std::string shown) {
   return shown;
 }
 
-AuditEvent EventOf(ns::AuditText text, ns::Audit audit) {
+AuditEvent EventOf(ns::AuditText text) {
   AuditEvent event;
   event.command = text.command;
   event.source = ShowPath(std::move(text.source));
   event.target = ShowPath(std::move(text.target));
-  event.tells_ownership = audit == ns::Audit::kLineWithOwner;
   return event;
 }
 
@@ -37,9 +36,8 @@ std::optional<AuditEvent> Describe(const Call& call) {
   if constexpr (Call::kInfo.audit == ns::Audit::kNone) {
     return std::nullopt;
   } else {
-    AuditEvent event = EventOf(call.AuditAs(), Call::kInfo.audit);
-    // What these two have set comes from the call. The file may have changed again by the time of
-    // the line, and then one change would hide the other.
+    AuditEvent event = EventOf(call.AuditAs());
+    // For the case that the outcome is unknown.
     if constexpr (std::is_same_v<Call, ns::SetPermission>) event.ownership.mode = call.mode;
     if constexpr (std::is_same_v<Call, ns::SetOwner>) event.ownership = {call.user, call.group};
     if constexpr (std::is_same_v<Call, ns::MoveVolume>) {

@@ -27,7 +27,6 @@ struct AuditEvent {
   std::string_view command;    // must live until the event is written
   std::string source, target;  // empty: the call has none
   // The line tells who owns `target` after the call, or `source` if there is no target.
-  bool tells_ownership = false;
   Ownership ownership;
   ns::NamespaceId ns = 0;  // 0: the call is about the whole cluster
 };

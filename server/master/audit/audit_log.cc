@@ -13,14 +13,6 @@ absl::StatusOr<std::unique_ptr<AuditLog>> AuditLog::Open(const AuditConfig& conf
       new AuditLog(config.level, node, names_namespaces, std::move(file)));
 }
 
-Ownership AuditLog::FindOwnership(ns::NamespaceId ns, const std::string& path) {
-  if (node_->state() == nullptr) return {};
-  // After a read error, the line only lacks a field. The node meets the error by itself.
-  auto found = node_->state()->OwnershipAt(node_->rows(), ns, path).value_or(std::nullopt);
-  if (!found) return {};
-  return {std::move(found->owner), std::move(found->group), found->mode};
-}
-
 std::string AuditLog::NameOf(ns::NamespaceId ns) const {
   if (!names_namespaces_ || node_->state() == nullptr) return "";
   for (ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {

@@ -38,7 +38,6 @@ class AuditLog : private AuditTrail::Host {
         trail_(level, this) {}
 
   // AuditTrail::Host
-  Ownership FindOwnership(ns::NamespaceId ns, const std::string& path) override;
   void Record(const AuditEvent& event) override;
 
   std::string NameOf(ns::NamespaceId ns) const;

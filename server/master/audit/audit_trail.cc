@@ -67,23 +67,13 @@ void AuditTrail::OnReply(const node::ClientReply& reply) {
   } else {
     if (!waiting.changes && level_ != AuditConfig::Level::kAll) return;
     if (waiting.false_is_failure && reply.reply.value == ns::Value(ns::Truth{false})) return;
-    if (event.tells_ownership) AddOwnership(reply.reply, &event);
+    if (const auto& after = reply.ownership)
+      event.ownership = {after->owner, after->group, after->mode};
     // The master may have chosen its name.
     if (const auto* const made = std::get_if<ns::NewSnapshot>(&reply.reply.value))
       event.target = made->path;
   }
   host_->Record(event);
-}
-
-void AuditTrail::AddOwnership(const ns::Reply& reply, AuditEvent* event) {
-  const auto* const told = std::get_if<ns::FileStatus>(&reply.value);
-  const std::string& path = event->target.empty() ? event->source : event->target;
-  Ownership found = told != nullptr ? Ownership{told->owner, told->group, told->mode}
-                                    : host_->FindOwnership(event->ns, path);
-  Ownership& ownership = event->ownership;
-  if (!ownership.user) ownership.user = std::move(found.user);
-  if (!ownership.group) ownership.group = std::move(found.group);
-  if (!ownership.mode) ownership.mode = found.mode;
 }
 
 void AuditTrail::OnAdministration(const ns::Caller& caller, std::string_view method,

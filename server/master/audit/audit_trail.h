@@ -23,8 +23,6 @@ class AuditTrail {
   class Host {
    public:
     virtual ~Host() = default;
-    // Returns the ownership of what is at `path` now. It is empty if there is nothing.
-    virtual Ownership FindOwnership(ns::NamespaceId ns, const std::string& path) = 0;
     virtual void Record(const AuditEvent& event) = 0;
   };
 
@@ -51,7 +49,6 @@ class AuditTrail {
 
   void Remember(node::CallHandle call, const ns::Caller& caller, ns::NamespaceId ns,
                 Waiting waiting);
-  void AddOwnership(const ns::Reply& reply, AuditEvent* event);
 
   const AuditConfig::Level level_;
   Host* const host_;
