@@ -102,7 +102,10 @@ absl::StatusOr<std::string> ParseUploadId(std::string_view body) {
 
 std::optional<Error> FindLateError(std::string_view body) {
   pugi::xml_document document;
-  if (ParseRoot(body, "CompleteMultipartUploadResult", &document)) return std::nullopt;
+  // The second name is that of moto 5.2.
+  for (const char* name : {"CompleteMultipartUploadResult", "CompleteMultipartUploadResponse"}) {
+    if (ParseRoot(body, name, &document)) return std::nullopt;
+  }
   Error error = ParseError(200, body);
   // So that it counts as an error of the server.
   error.http_status = 500;

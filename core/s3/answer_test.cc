@@ -75,6 +75,7 @@ TEST(FindLateError, StoresSendBlanksWhileTheyWork) {
   ASSERT_TRUE(error.has_value());
   EXPECT_EQ(*error, (Error{500, "InternalError", "Try"}));
   EXPECT_TRUE(IsTemporary(*error));
+  EXPECT_FALSE(FindLateError("<CompleteMultipartUploadResponse/>").has_value());
   EXPECT_TRUE(FindLateError("").has_value());
 }
 
