@@ -101,6 +101,13 @@ def test_policies_and_commands(check, cached):
     wait_for("a new policy and a deletion to evict their blocks", lambda: not cached.files())
 
 
+def test_a_directory_has_no_cache_to_load(check, work, cluster):
+    cluster.start(masters=1, data_servers=1)
+    cluster.fs("-put", random_file(work / "file", 1000), "/file").must()
+    wait_for("the replica to be released", lambda: not any(cluster.directory.glob("data-*/*.data")))
+    check.prints("-cache says so", "has no cache", cluster.jfs("-cache", "/file"))
+
+
 def test_a_scan_of_small_files_is_prefetched(check, work, cluster, store):
     cluster.start(masters=1, data_servers=3, data_settings=store.settings("scanned"))
     (work / "small").mkdir()

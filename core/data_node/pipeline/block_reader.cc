@@ -405,7 +405,10 @@ absl::Status BlockReader::CheckNotLost() {
 // ---- The cache ----
 
 absl::Status BlockReader::Preload(uint64_t begin, uint64_t end) {
-  if (!cached() || replica_.has_value() || begin >= end) return absl::OkStatus();
+  if (replica_.has_value() || parts_.empty() || begin >= end) return absl::OkStatus();
+  if (!parts_.front().stored.volume->config().cached)
+    return absl::FailedPreconditionError("a block store in a directory has no cache");
+  if (!cached()) return absl::OkStatus();
   if (policy_ == ns::StoragePolicy::kCold)
     return absl::FailedPreconditionError("its storage policy is COLD");
   JFS_RETURN_IF_ERROR(Scan(begin, end, IgnorePiece));
