@@ -175,6 +175,16 @@ std::string ShownFaults(const ClusterReport& cluster) {
   return out.empty() ? out : Concat(out, "  nameraft fsck / names the files\n");
 }
 
+std::string ShownPendingObjects(const ClusterReport& cluster) {
+  if (cluster.pendingobjects() == 0) return "";
+  return Concat("Pending Objects: ", cluster.pendingobjects(), " with ",
+                ShownSize(cluster.pendingobjectbytes()),
+                ", on the masters until they are uploaded\n",
+                cluster.overdueobjects() == 0
+                    ? ""
+                    : "  their uploads are overdue: run nameraft store check on a data server\n");
+}
+
 // Returns why no data server can read and write the block store, or an empty text.
 std::string FindStoreProblem(const ClusterReport& cluster) {
   std::string reason;
@@ -187,6 +197,7 @@ std::string FindStoreProblem(const ClusterReport& cluster) {
     const std::string_view problem = FindVolumeProblem(volume);
     // A volume that no server has belongs to a namespace that is not configured any more.
     if (volume.servers() == 0 || problem.empty()) continue;
+    if (reason.starts_with(volume.uri() + " ")) return "the block store " + reason;
     return Concat("the block store ", volume.uri(), " ", problem, ": ", reason);
   }
   return "";
@@ -308,6 +319,7 @@ std::string FormatReport(const ReportFacts& facts) {
     line("Blocks Being Written: ", totals.written_blocks);
     line("Bytes At Risk: ", ShownSize(totals.used), " in ", Counted(totals.open_blocks, "block"),
          ", on data servers only");
+    out += ShownPendingObjects(*facts.cluster);
   }
   if (facts.dead_objects.has_value()) {
     const DeadObjects& dead = *facts.dead_objects;
@@ -342,6 +354,9 @@ std::string FormatReportJson(const ReportFacts& facts) {
     out["capacity_bytes"] = totals.capacity;
     out["free_bytes"] = totals.remaining;
     out["bytes_at_risk"] = totals.used;
+    out["pending_objects"] = {{"objects", cluster.pendingobjects()},
+                              {"bytes", cluster.pendingobjectbytes()},
+                              {"overdue", cluster.overdueobjects()}};
     out["open_blocks"] = totals.open_blocks;
     out["written_blocks"] = totals.written_blocks;
     out["missing_blocks"] = cluster.missingblocks();

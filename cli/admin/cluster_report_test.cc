@@ -105,6 +105,17 @@ TEST(ClusterReport, NamesFaultsOnlyIfThereAreAny) {
   EXPECT_THAT(FormatReportJson(facts), HasSubstr("\"missing_blocks\": 2"));
 }
 
+TEST(ClusterReport, ShowsPendingObjectsAndWhetherTheyAreOverdue) {
+  ReportFacts facts = FineCluster();
+  facts.cluster->set_pendingobjects(3);
+  facts.cluster->set_pendingobjectbytes(2048);
+  EXPECT_THAT(FormatReport(facts),
+              AllOf(HasSubstr("Pending Objects: 3 with 2.00KB"), Not(HasSubstr("overdue"))));
+  facts.cluster->set_overdueobjects(1);
+  EXPECT_THAT(FormatReport(facts), HasSubstr("their uploads are overdue"));
+  EXPECT_THAT(FormatReportJson(facts), HasSubstr("\"overdue\": 1"));
+}
+
 TEST(ClusterReport, RemindsAGuestToClaimTheStore) {
   ReportFacts facts = FineCluster();
   AddVolume(&facts)->set_role(::jfs::jindo::ROLE_GUEST);

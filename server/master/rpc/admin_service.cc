@@ -219,6 +219,9 @@ void AdminService::ClusterReport(RpcCall& call) {
   out.set_incompleteblocks(local.incomplete_blocks);
   if (const ns::Namespace* state = node_->state(); state != nullptr) {
     for (const auto& info : state->namespaces()) out.add_namespaces(info.name);
+    out.set_pendingobjects(state->pending_objects().all().size());
+    out.set_pendingobjectbytes(state->pending_objects().bytes());
+    out.set_overdueobjects(facts_->block_manager.pending_budget().overdue().size());
   }
   const blocks::DataServerRegistry& servers = facts_->block_manager.servers();
   for (const blocks::DataServerInfo& server : servers.live())
