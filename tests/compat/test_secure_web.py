@@ -74,8 +74,10 @@ def test_secure_web(check, work, certificates, kdc, cluster):
     check.reads("WebHDFS, read", curl("--write-out", "", f"{web}/user/alice/file?op=OPEN", user="alice"), file)
     tokens = client.run("jfs.hadoop.TokenScenario", f"webhdfs://{master}", kdc.directory, env=kdc.ticket("nobody"))
     for line in ["a task => alice", "the renewer renews => 24 hours", "the renewer cancels => done", "Mismatched response",
-                 "a task with a cancelled token => InvalidToken", "a task of a proxy user => alice"]:
+                 "a task of a proxy user => alice"]:
         check.that(f"WebHDFS, tokens: {line}", line in tokens.out, tokens)
+    # A follower that lags lets the call in and sends it on. The gateway then cannot rule out that it was executed.
+    check.that("WebHDFS, tokens: a cancelled token", re.search("cancelled token => (InvalidToken|IOException): .* can't be found", tokens.out), tokens)
 
     check.prints("the key of another certificate", "cannot be used", run(
         cluster.bin / "namespaced", "--conf", cluster.conf, "--check-config",
