@@ -311,7 +311,7 @@ void NodeDriver::Answer(std::vector<node::ClientReply> replies) {
 
 void NodeDriver::EndDrained() {
   if (!draining_ && !node_->status().raft.removed) return;
-  if (draining_) spdlog::info("leadership transferred, shutting down");
+  if (draining_) spdlog::info("shutting down");
   loop_->Stop();
 }
 
