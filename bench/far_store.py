@@ -32,7 +32,7 @@ class Proxy:
             self.route = {"endpoint": f"https://127.0.0.1:{ports[1]}", "ca_file": pem}
             flags = ["-listen-tls", f"127.0.0.1:{ports[1]}", "-pem", pem]
         stack.enter_context(spawn(work / "far", "-listen", f"127.0.0.1:{ports[0]}", "-store", store.endpoint, *flags))
-        wait_for("the proxy", lambda: all(map(listens, ports)), 30)
+        wait_for("the proxy", lambda: listens(ports[0]), 30)
 
     def take_counts(self):
         """Returns the requests by method, `bytes-up` and `bytes-down` since the last call."""

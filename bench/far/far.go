@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"flag"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
@@ -70,8 +71,12 @@ func main() {
 	})
 	if *listenTLS != "" {
 		// S3 does not offer HTTP/2.
-		server := http.Server{Addr: *listenTLS, Handler: handler, TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){}}
-		go func() { panic(server.ListenAndServeTLS(*pem, *pem)) }()
+		server := http.Server{Handler: handler, TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){}}
+		listener, err := net.Listen("tcp", *listenTLS)
+		if err != nil {
+			panic(err)
+		}
+		go func() { panic(server.ServeTLS(listener, *pem, *pem)) }()
 	}
 	panic(http.ListenAndServe(*listen, handler))
 }
