@@ -406,9 +406,7 @@ absl::Status BlockReader::CheckNotLost() {
 
 absl::Status BlockReader::Preload(uint64_t begin, uint64_t end) {
   if (replica_.has_value() || parts_.empty() || begin >= end) return absl::OkStatus();
-  if (!parts_.front().stored.volume->config().cached)
-    return absl::FailedPreconditionError("a block store in a directory has no cache");
-  if (!cached()) return absl::OkStatus();
+  if (!cached()) return absl::FailedPreconditionError("a block store in a directory has no cache");
   if (policy_ == ns::StoragePolicy::kCold)
     return absl::FailedPreconditionError("its storage policy is COLD");
   JFS_RETURN_IF_ERROR(Scan(begin, end, IgnorePiece));

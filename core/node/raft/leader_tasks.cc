@@ -215,17 +215,17 @@ FileLeases& LeaderTasks::LeasesOfTerm(const StepContext& step) {
   return leases_;
 }
 
-template <typename Op>
 absl::StatusOr<bool> LeaderTasks::CheckLeaseAt(const StepContext& step, ns::NamespaceId ns,
-                                               const Op& op, ns::LeaseId* expired) {
+                                               const std::string& path, const std::string& client,
+                                               ns::LeaseId* expired) {
   FileLeases& leases = LeasesOfTerm(step);
   // A release in flight would also close the new file.
-  if (!leases.RenewOpener(op.client_name, step.now)) return false;
+  if (!leases.RenewOpener(client, step.now)) return false;
   if (!leases.AnyPastSoftLimit(step.now)) return true;
   const absl::StatusOr<std::optional<ns::Namespace::LeaseInfo>> lease =
-      state().LeaseAt(applier_->rows(), ns, op.path);
+      state().LeaseAt(applier_->rows(), ns, path);
   if (!lease.ok()) return Annotate("cannot read the state", lease.status());
-  if (lease->has_value() && (*lease)->holder != op.client_name) {
+  if (lease->has_value() && (*lease)->holder != client) {
     *expired = leases.Check(**lease, calls_->next_number(), step.now);
   }
   return true;
@@ -237,7 +237,8 @@ absl::StatusOr<bool> LeaderTasks::CheckLease(const StepContext& step, const ns::
       [&]<typename Op>(const Op& op) -> absl::StatusOr<bool> {
         if constexpr (requires { op.expired_lease; }) {
           ns::LeaseId expired = 0;  // only the leader may set it, not a client
-          JFS_ASSIGN_OR_RETURN(const bool allowed, CheckLeaseAt(step, command.ns, op, &expired));
+          JFS_ASSIGN_OR_RETURN(const bool allowed,
+                               CheckLeaseAt(step, command.ns, op.path, op.client_name, &expired));
           if (expired != op.expired_lease)
             std::get<Op>(amended->emplace(command).operation).expired_lease = expired;
           return allowed;

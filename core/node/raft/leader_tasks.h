@@ -86,8 +86,8 @@ class LeaderTasks {
   void SkipStamps(const StepContext& step);
   ns::SetLimits WantedLimits() const;
   void UpdateLimits(const StepContext& step);
-  template <typename Op>
-  absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns, const Op& op,
+  absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns,
+                                    const std::string& path, const std::string& client,
                                     ns::LeaseId* expired);
   void ReleaseExpiredLeases(const StepContext& step);
 

@@ -26,9 +26,8 @@ struct AuditEvent {
       {};  // how the caller has authenticated; empty: it has only said that it is `user`
   std::string_view command;    // must live until the event is written
   std::string source, target;  // empty: the call has none
-  // The line tells who owns `target` after the call, or `source` if there is no target.
-  Ownership ownership;
-  ns::NamespaceId ns = 0;  // 0: the call is about the whole cluster
+  Ownership ownership;         // of `target` after the call, or of `source` if there is no target
+  ns::NamespaceId ns = 0;      // 0: the call is about the whole cluster
 };
 
 // Return the command, the paths, and what the call itself says about the ownership. They return
