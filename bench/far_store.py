@@ -9,6 +9,7 @@ from daemons import REPOSITORY, fetch
 
 sys.path.insert(0, os.path.join(REPOSITORY, "tests"))
 from harness import Cluster, free_port, run, spawn, wait_for  # noqa: E402
+from object_stores import make_certificate  # noqa: E402
 from processes import listens  # noqa: E402
 
 SOURCES = Path(REPOSITORY, "bench/far")
@@ -27,8 +28,7 @@ class Proxy:
         if https:
             ports.append(free_port())
             pem = work / f"far-{ports[1]}.pem"
-            run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext", "subjectAltName=IP:127.0.0.1",
-                "-keyout", pem, "-out", pem).must()
+            make_certificate(pem, pem)
             self.route = {"endpoint": f"https://127.0.0.1:{ports[1]}", "ca_file": pem}
             flags = ["-listen-tls", f"127.0.0.1:{ports[1]}", "-pem", pem]
         stack.enter_context(spawn(work / "far", "-listen", f"127.0.0.1:{ports[0]}", "-store", store.endpoint, *flags))

@@ -63,6 +63,13 @@ def installed(package, program):
     return home / "bin" / program
 
 
+def make_certificate(key, certificate, host="IP:127.0.0.1"):
+    """Writes a self-signed certificate for a store. Both paths may be the same."""
+    key.parent.mkdir(parents=True, exist_ok=True)
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext", f"subjectAltName={host}",
+        "-keyout", key, "-out", certificate).must()
+
+
 @contextlib.contextmanager
 def minio(home, tls=False, version=MINIO_VERSION, host="127.0.0.1", **variables):
     """With `tls`, HOME/certs has public.crt and private.key."""

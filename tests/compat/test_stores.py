@@ -103,9 +103,7 @@ def test_slow_line(check, work, store, cluster):
 
 def test_two_namespaces_behind_tls_and_a_proxy(check, programs, work, cluster):
     certs, heads = work / "far/certs", []
-    certs.mkdir(parents=True)
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext", "subjectAltName=DNS:store.invalid",
-        "-keyout", certs / "private.key", "-out", certs / "public.crt").must()
+    object_stores.make_certificate(certs / "private.key", certs / "public.crt", "DNS:store.invalid")
     with object_stores.minio(work / "near") as near, object_stores.minio(work / "far", tls=True) as far, relay(far.port, heads=heads) as proxy:
         route = {"endpoint": "https://store.invalid", "proxy": proxy.replace("://", "://user:hush@")}
         result = check_store(programs, work, far.settings("far", **route))
@@ -125,9 +123,7 @@ def test_two_namespaces_behind_tls_and_a_proxy(check, programs, work, cluster):
                                                ("SSE-C", base64.b64encode(b"c" * 32).decode(), "400 Bad Request")])
 def test_encryption(check, work, cluster, kind, key, header):
     certs = work / "store/certs"
-    certs.mkdir(parents=True)
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext", "subjectAltName=IP:127.0.0.1",
-        "-keyout", certs / "private.key", "-out", certs / "public.crt").must()
+    object_stores.make_certificate(certs / "private.key", certs / "public.crt")
     with object_stores.minio(work / "store", tls=True, MINIO_KMS_SECRET_KEY=f"lake:{base64.b64encode(b'k' * 32).decode()}") as store:
         policy = {"ca_file": certs / "public.crt", "encryption": kind, "encryption.key": key,
                   "storage_class": "REDUCED_REDUNDANCY", "requester_pays": "true"}
