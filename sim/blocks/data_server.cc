@@ -219,6 +219,7 @@ void DataServer::Main() {
     stores.push_back(connect(kSecondNamespace, site_->second_store));
   std::vector<blocks::CacheDiskConfig> caches;
   if (site_->cache_bytes > 0) caches.push_back({&cache_disk(), site_->cache_bytes, 1, 0.5});
+  page_sizes_.insert(site_->options.cache.page_bytes);
   std::vector<blocks::Disk*> disks;
   for (StagingDisk& one : disks_) disks.push_back(&one);
   leaving_ = false;
@@ -510,7 +511,8 @@ void DataServer::Count(blocks::Event event, uint64_t amount) {
     Violate("blocks", Concat("a replica on ", id_, " is corrupt, although its disk is sound"));
   }
   if (event == blocks::Event::kCacheCorrupt && !faults.Has(FaultKind::kDataDiskRot) &&
-      !faults.Has(FaultKind::kDataDiskError) && lost_power_at_ == Micros()) {
+      !faults.Has(FaultKind::kDataDiskError) && lost_power_at_ == Micros() &&
+      page_sizes_.size() == 1) {
     Violate("blocks", Concat("the cache of ", id_, " is corrupt, although its disk is sound"));
   }
   if (event == blocks::Event::kBlockRecovered && ++recoveries_counted_ > recoveries_ended_)

@@ -167,6 +167,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   Dice dice_;
   std::deque<StagingDisk> disks_;
   StagingDisk cache_disk_;
+  std::set<uint64_t> page_sizes_;  // of all starts; another one makes the cache look corrupt
   std::string id_;
   bool halted_ = false, leaving_ = false;
   Micros drained_until_;

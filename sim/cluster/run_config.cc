@@ -58,7 +58,7 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node::Config& node = config.node;
   node.flush_after_log_bytes = log.segment_bytes * swarm.OneOf(115, {1, 2, 4});
   node.batch_bytes = swarm.OneOf(116, {512, 4096, 16384});
-  node.batch_commands = static_cast<uint32_t>(swarm.OneOf(117, {1, 4, 64}));
+  node.batch_commands = static_cast<uint32_t>(swarm.OneOf(117, {1, 4, 128}));
   node.max_command_bytes = 8 << 10;
   node.apply_entries_per_step = static_cast<uint32_t>(swarm.OneOf(118, {1, 8, 256}));
   node.apply_commands_per_step = static_cast<uint32_t>(swarm.OneOf(296, {1, 16, 128}));
