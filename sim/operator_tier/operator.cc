@@ -140,7 +140,8 @@ std::vector<Procedure> ListProcedures(const Situation& situation) {
           {"start empty masters", raft, &StartEmptyMasters},
           {"go back amid rewrites", bucket, &GoBackAmidRewrites},
           {"fill the mirror's store", bucket && plain_store, &FillMirrorStore},
-          {"lose all servers", mirror, &LoseAllServers}};
+          {"lose all servers", mirror, &LoseAllServers},
+          {"roll back under a capture", mirror || original, &RollBackUnderCapture}};
 }
 
 uint64_t NumberOf(void (*perform)(Installation*)) {

@@ -161,7 +161,13 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
 
 absl::StatusOr<std::optional<ns::Object>> ReplicaRecovery::FindInStore(
     const RecoveryTask& task, const std::optional<Replica>& replica) {
-  const bool own = context_.masters->last_master_state().Owns(task.state.block.generation_stamp);
+  const MasterState master_state = context_.masters->last_master_state();
+  // Such masters would close the file without what this server has stored and removed since.
+  JFS_RETURN_IF_ERROR(context_.volumes->CheckNoRollback(master_state.cluster()));
+  bool own = master_state.Owns(task.state.block.generation_stamp);
+  if (own && replica.has_value()) {
+    JFS_ASSIGN_OR_RETURN(own, KnowsWriter(context_, task.state, replica->block.generation_stamp));
+  }
   if (task.state.writers.empty() || (own && !task.forced)) return std::nullopt;
   return SalvageBlock(context_, task.state, replica, {.forced = task.forced});
 }

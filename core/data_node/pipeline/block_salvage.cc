@@ -102,7 +102,6 @@ class Salvage {
         volume_(volume),
         state_(state),
         replica_(replica),
-        present_(context.masters->last_master_state().Owns(state.block.generation_stamp)),
         best_{state.block.generation_stamp, 0, state.stored_bytes(), state.block.object},
         stored_(best_) {}
 
@@ -111,9 +110,11 @@ class Salvage {
                          ListBlock(volume_, state_.block.id, state_.block.object));
     JFS_ASSIGN_OR_RETURN(const std::vector<Footer> footers,
                          ReadFooters(context_.env, volume_, listing));
+    const std::vector<BlockVersion> versions = ListVersions(footers);
+    JFS_ASSIGN_OR_RETURN(present_, IsPresent(versions));
     const uint64_t cut =
         present_ ? UINT64_MAX : listing.FindCutAfter(state_.block.generation_stamp);
-    for (const BlockVersion& version : ListVersions(footers)) {
+    for (const BlockVersion& version : versions) {
       if (version.generation_stamp > cut) break;
       JFS_ASSIGN_OR_RETURN(const bool admitted,
                            options.admits ? options.admits(version.generation_stamp) : true);
@@ -130,6 +131,17 @@ class Salvage {
   }
 
  private:
+  absl::StatusOr<bool> IsPresent(const std::vector<BlockVersion>& versions) const {
+    const MasterState master_state = context_.masters->last_master_state();
+    if (!master_state.Owns(state_.block.generation_stamp)) return false;
+    std::vector<uint64_t> later;
+    for (const BlockVersion& version : versions) {
+      if (version.generation_stamp > state_.block.generation_stamp)
+        later.push_back(version.generation_stamp);
+    }
+    return context_.masters->AreOfHistory(master_state, later);
+  }
+
   // Returns false if the version lies behind a truncation, and so do all later ones.
   absl::StatusOr<bool> Consider(const BlockVersion& version) {
     const bool longer = version.bytes > best_.bytes;
@@ -203,7 +215,7 @@ class Salvage {
   Volume* const volume_;
   const ns::BlockState& state_;
   const std::optional<Replica>& replica_;
-  const bool present_;
+  bool present_ = false;  // the state knows all that has happened to the block
   BlockVersion best_;
   BlockVersion stored_;  // as much of the best one as objects have
   // The state's extents are needed only before this offset. Later ones were merged, and may be
@@ -279,11 +291,17 @@ absl::Status PutCutMarker(Volume* volume, ns::BlockId block, uint64_t generation
                              "A truncation or a forced recovery has cut this block.\n");
 }
 
+absl::StatusOr<bool> KnowsWriter(const Context& context, const ns::BlockState& state,
+                                 uint64_t replica_stamp) {
+  if (replica_stamp == state.block.generation_stamp) return true;
+  return context.masters->AreOfHistory(context.masters->last_master_state(), {replica_stamp});
+}
+
 absl::StatusOr<bool> IsBehindCut(const Context& context, const ns::BlockState& state,
                                  uint64_t replica_stamp) {
   const uint64_t stamp = state.block.generation_stamp;
-  if (replica_stamp == stamp || context.masters->last_master_state().Owns(replica_stamp))
-    return false;
+  JFS_ASSIGN_OR_RETURN(const bool known, KnowsWriter(context, state, replica_stamp));
+  if (known) return false;
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Of(state.ns));
   JFS_ASSIGN_OR_RETURN(const BlockListing listing, ListBlock(volume, state.block.id, {}));
   return replica_stamp > listing.FindCutAfter(stamp);

@@ -37,6 +37,10 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
 // taking the bytes of later stamps. Call it before other bytes can replace some that were synced.
 absl::Status PutCutMarker(Volume* volume, ns::BlockId block, uint64_t generation_stamp);
 
+// Returns whether `state` knows all that has happened to the block before a replica got this stamp.
+absl::StatusOr<bool> KnowsWriter(const Context& context, const ns::BlockState& state,
+                                 uint64_t replica_stamp);
+
 // Returns whether a replica is that of an append after a cut marker which `state` does not know.
 absl::StatusOr<bool> IsBehindCut(const Context& context, const ns::BlockState& state,
                                  uint64_t replica_stamp);

@@ -1,5 +1,7 @@
 #include "core/data_node/store/master_link.h"
 
+#include <algorithm>
+
 #include "core/base/knobs.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/capture_cursor.h"
@@ -76,10 +78,17 @@ absl::StatusOr<bool> MasterLink::IsWriterOf(const MasterState& master_state,
                                             const ns::Capture& capture, uint64_t stamp) {
   if (!master_state.MayBeWriterOf(capture, stamp)) return false;
   if (stamp == capture.block.generation_stamp) return true;
-  // In a history that the masters have lost, a truncation may have come before that stamp.
+  return AreOfHistory(master_state, {stamp});
+}
+
+absl::StatusOr<bool> MasterLink::AreOfHistory(const MasterState& master_state,
+                                              const std::vector<uint64_t>& stamps) {
+  if (!std::ranges::all_of(stamps, [&](uint64_t stamp) { return master_state.Owns(stamp); }))
+    return false;
+  if (stamps.empty()) return true;
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
                        AskOf<ns::VolumeList>(master_state.cluster(), ns::ListVolumes{}));
-  return WasHandedOut(stamp, list);
+  return std::ranges::all_of(stamps, [&](uint64_t stamp) { return WasHandedOut(stamp, list); });
 }
 
 absl::StatusOr<std::string> MasterLink::ReadPendingObject(const ObjectId& id) {

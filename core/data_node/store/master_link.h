@@ -78,6 +78,11 @@ class MasterLink {
   // REQUIRES: `capture` came with `master_state`.
   absl::StatusOr<bool> IsWriterOf(const MasterState& master_state, const ns::Capture& capture,
                                   uint64_t stamp);
+  // Returns whether the masters have handed out these generation stamps, and so know of every
+  // truncation before them. MasterState::Owns also holds for a history that a rollback has undone.
+  // Whoever takes the bytes of a later stamp without comparing them must ask this.
+  absl::StatusOr<bool> AreOfHistory(const MasterState& master_state,
+                                    const std::vector<uint64_t>& stamps);
   // Returns the captures of a block that are not stored yet.
   absl::StatusOr<std::vector<ns::Capture>> ListCapturesOf(ns::BlockId block);
 

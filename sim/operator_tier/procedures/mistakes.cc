@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -195,9 +196,16 @@ void MisconfigureMaster(Installation* in) {
   Restart(in);
 }
 
-// All masters start from volume snapshots, and clients write before anybody notices.
-void RollDisksBack(Installation* in) {
+namespace {
+
+// What a client does at each stage of a rollback.
+struct RollbackClient {
+  std::function<void()> before_snapshots = [] {}, in_lost_history = [] {}, after_rollback = [] {};
+};
+
+void RollDisksBackUnder(Installation* in, const RollbackClient& client) {
   in->cluster->AwaitRepaired();
+  client.before_snapshots();
   in->cluster->CutPower();
   std::vector<std::pair<VirtualDisk::Files, kv::MemoryStore::Map>> snapshots;
   for (const auto& master : in->cluster->masters()) {
@@ -206,6 +214,7 @@ void RollDisksBack(Installation* in) {
   const FileRecords before = in->users.files();
   CommittedHistory* const history = in->book.ForkHistory(*in->cluster);
   Restart(in);
+  client.in_lost_history();
   in->users.Put("/d/after-snapshot");
   // Without a mirror the snapshots are all that is left, and nothing holds their data.
   if (in->kind != MirrorKind::kNone) in->WorkAndNoteMoment();
@@ -225,6 +234,7 @@ void RollDisksBack(Installation* in) {
   const bool unnoticed = outage && in->kind != MirrorKind::kNone && in->Slips(" unnoticed");
   if (unnoticed) in->rack->CutPower(4 * kCleanupTime);
   in->book.Restart(in->cluster, in->mirror);
+  client.after_rollback();
   for (uint64_t left = in->dice.Between(0, 60); left > 0; --left) {
     (void)in->cluster->Do(ns::Mkdirs{Concat("/too-early-", left)});
   }
@@ -252,6 +262,45 @@ void RollDisksBack(Installation* in) {
   (void)in->cluster->Do(ns::SetSafeMode{.on = false});
   in->users.GoBackTo(before, /*keeps_synced=*/true);
   in->ClaimAndBackfill();
+}
+
+}  // namespace
+
+// All masters start from volume snapshots, and clients write before anybody notices.
+void RollDisksBack(Installation* in) { RollDisksBackUnder(in, {}); }
+
+// The masters go back to before a truncation and an append, and at once recover the file's lease.
+// A snapshot has the file open, and must not get the appended bytes.
+void RollBackUnderCapture(Installation* in) {
+  const std::string directory = Concat("/captured-", in->world->now().value);
+  const std::string path = directory + "/file";
+  FileClient writer(&in->rack->site(), directory);
+  const auto capture = [&] {
+    in->production().MakeSnapshottable(directory);
+    in->OpenFile(&writer, path);
+    (void)writer.ReportLengths();
+    // So they have not stored the capture when the disks are copied.
+    for (const auto& server : in->rack->servers()) server->Pause(kSecond);
+    in->production().Require(ns::CreateSnapshot{directory, "s"});
+    in->cluster->AwaitRepaired();
+  };
+  const auto rewrite = [&] {
+    const std::string other(2 * path.size(), '#');
+    if (!writer.Close(path).ok() || !writer.Truncate(path, 3).ok()) return;
+    if (writer.Sync(path, other).ok() && in->dice.Percent(50)) (void)writer.Close(path);
+    writer.Abandon(path);
+  };
+  const auto recover_lease = [&] {
+    // Servers that have restarted know of no later position.
+    if (in->dice.Percent(50)) in->rack->CutPower(kSecond);
+    (void)in->cluster->Do(ns::RecoverLease{path, "successor"});
+  };
+  RollDisksBackUnder(in, {capture, rewrite, recover_lease});
+  FileClient reader(&in->rack->site(), "successor");
+  (void)reader.Close(path);
+  in->faults.SleepUndisturbed(kCleanupTime);
+  if (!path.starts_with(reader.Read(directory + "/.snapshot/s/file").value_or("")))
+    Violate("files", "after a rollback, a snapshot has the bytes of a later append");
 }
 
 // Testers boot images of all masters, which look like a restart, while production may be idle.

@@ -69,6 +69,7 @@ void MistypeRetention(Installation* in);
 void MistypeSettings(Installation* in);
 void MisconfigureMaster(Installation* in);
 void RollDisksBack(Installation* in);
+void RollBackUnderCapture(Installation* in);
 void StartCopiedDisks(Installation* in);
 void StartEmptyMasters(Installation* in);
 
