@@ -1,5 +1,8 @@
 #include "core/data_node/maintenance/replica_recovery.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -11,6 +14,7 @@
 
 #include "core/base/concat.h"
 #include "os/testing/eventually.h"
+#include "os/unique_fd.h"
 #include "server/data/testing/block_client.h"
 #include "server/data/testing/data_client.h"
 #include "server/data/testing/staged_writes.h"
@@ -131,6 +135,49 @@ TEST_F(ReplicaRecoveryTest, ALateReplicaGoesToLostAndFound) {
     return heartbeat.lost_and_found == 1 && heartbeat.open_blocks == 1;
   }));
   EXPECT_TRUE(std::filesystem::exists(server_.ReplicaPath(open)));
+}
+
+class UnreadableReplicaTest : public ReplicaRecoveryTest {
+ protected:
+  UnreadableReplicaTest() {
+    server_.Kill();
+    server_.config().node.cleanup_interval = 50 * kMillisecond;
+    server_.masters().StartMirror();
+    EXPECT_EQ(server_.Serve(), absl::OkStatus());
+    block_ = Leave("acknowledged");
+    path_ = server_.ReplicaPath(block_);
+  }
+
+  void ExpectQuarantineAfterDeletion() {
+    server_.masters().SetBlock({.block = {.id = block_.id}});
+    EXPECT_TRUE(Eventually([&] { return !std::filesystem::exists(path_); }));
+    EXPECT_TRUE(
+        Eventually([&] { return server_.masters().heartbeat(server_.id())->lost_and_found == 1; }));
+  }
+
+  ClientBlock block_;
+  std::string path_;
+};
+
+TEST_F(UnreadableReplicaTest, ItIsKeptAlthoughARestartHasForgottenItsLength) {
+  server_.Kill();
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  const auto sums = std::filesystem::path(path_).replace_extension(".sums");
+  ASSERT_TRUE(std::filesystem::remove(sums));
+  std::filesystem::create_directory(sums);
+  ExpectQuarantineAfterDeletion();
+}
+
+TEST_F(UnreadableReplicaTest, ItIsNotUploadedForever) {
+  // The upload fails, and so do reads through the descriptor that the server has.
+  server_.masters().Refuse("reserveStamps", "not now");
+  const os::UniqueFd unreadable(open(path_.c_str(), O_WRONLY | O_CLOEXEC));
+  for (const auto& link : std::filesystem::directory_iterator("/proc/self/fd")) {
+    std::error_code closed;
+    if (std::filesystem::equivalent(link, path_, closed))
+      dup2(unreadable.get(), std::stoi(link.path().filename()));
+  }
+  ExpectQuarantineAfterDeletion();
 }
 
 // Their position has not fallen, and they deny the block before the server's next refresh.

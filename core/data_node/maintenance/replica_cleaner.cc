@@ -1,5 +1,6 @@
 #include "core/data_node/maintenance/replica_cleaner.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "core/base/status_macros.h"
@@ -40,18 +41,23 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   if (replica.ok() && replica->has_value()) block = (*replica)->block;
   // The error may pass, and a snapshot may have no other copy.
   if (!replica.ok() && known.captured_bytes != 0 && !needs_room) return replica.status();
-  if (!replica.ok()) block->corrupt = true;
+  if (!replica.ok()) {
+    // Its length is not known, so it must not pass for empty.
+    block->bytes = std::max<uint64_t>(block->bytes, 1);
+    block->corrupt = true;
+  }
   const Disposal disposal = authority.Dispose(*block, known, needs_room);
   if (disposal.action == Action::kKeep) return absl::OkStatus();
   if (authority.MayRemoveReplica(block->generation_stamp))
     JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
-  // A replica that cannot be read cannot be preserved. Unlike a capture, which another server can
-  // complete, nothing would end the wait for a bad sector, and a drain would wait too.
-  const bool unread = !replica.ok() && !absl::IsDataLoss(replica.status());
-  const bool quarantines = disposal.action == Action::kQuarantine || (disposal.preserve && unread);
+  // A replica that is needed and cannot be read goes to lost+found. Unlike a capture, which another
+  // server can complete, nothing would end the wait for a bad sector, and a drain would wait too.
+  const bool quarantines =
+      disposal.action == Action::kQuarantine || (disposal.preserve && !replica.ok());
   // Preserving cuts a corrupt replica, all of which an operator may need.
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
     const absl::Status preserved = PreserveReplica(context, master_state, claim);
+    if (!preserved.ok() && !claim->Recheck()) return claim->Quarantine(known.stored_bytes());
     const bool corrupt = absl::IsDataLoss(preserved) && claim->header()->bytes < block->bytes;
     if (corrupt && !quarantines)
       return DisposeOfReplica(context, master_state, known, needs_room, claim);

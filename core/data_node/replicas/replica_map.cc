@@ -443,16 +443,16 @@ void ReplicaMap::Claim::EndInterrupts() {
   entry_->interrupt = nullptr;
 }
 
-void ReplicaMap::Claim::Recheck() {
+bool ReplicaMap::Claim::Recheck() {
   files().Distrust();
   const absl::StatusOr<OpenBlock> checked = files().Check(map_->bugs_);
   // Other errors can pass.
-  if (!checked.ok() && !absl::IsDataLoss(checked.status())) return;
+  if (!checked.ok() && !absl::IsDataLoss(checked.status())) return false;
   const MonitorLock lock(*map_->monitor_);
   const OpenBlock& known = entry_->block;
   OpenBlock intact = checked.value_or(OpenBlock{
       .bytes = known.prefix.bytes, .crc32c = known.prefix.crc32c, .prefix = known.prefix});
-  if (intact.bytes >= known.bytes) return;
+  if (intact.bytes >= known.bytes) return true;
   intact.file_id = known.file_id;
   intact.id = known.id;
   intact.generation_stamp = known.generation_stamp;
@@ -460,6 +460,7 @@ void ReplicaMap::Claim::Recheck() {
   intact.format = known.format;
   intact.corrupt = true;
   entry_->block = intact;
+  return true;
 }
 
 ReplicaMap::Entry ReplicaMap::Claim::Clear(std::optional<uint64_t> final_bytes) {

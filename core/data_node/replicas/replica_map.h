@@ -183,8 +183,8 @@ class ReplicaMap::Claim {
   void Publish(const OpenBlock& block);
   void MakeVisible(uint64_t bytes);
   // Compares the files with their checksums. If bytes are lost, the replica becomes shorter, and is
-  // marked as corrupt.
-  void Recheck();
+  // marked as corrupt. Returns false if the disk fails to read them.
+  bool Recheck();
 
   // Returns whether a tenth of its disk is free, besides the reserve. REQUIRES: it has files.
   bool HasSpareRoom() const;

@@ -107,6 +107,11 @@ void FakeMasters::Recover(uint64_t floor) {
   oldest_retained_ = ns::Position::Of(++lineage_, floor);
 }
 
+void FakeMasters::StartMirror() {
+  const std::lock_guard lock(mutex_);
+  mirrored_ = true;
+}
+
 uint64_t FakeMasters::NewStamp() {
   const std::lock_guard lock(mutex_);
   return std::exchange(next_stamp_, next_stamp_ + 101);
@@ -186,6 +191,7 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
   jindo::DataServerMessageProto out;
   blocks::MasterResponse response = manager_.Respond(in, reply, net::EventLoop::Now());
   response.oldest_retained = oldest_retained_;
+  response.cluster_mode.mirrored |= mirrored_;
   out.set_encoded(blocks::EncodeMasterResponse(response));
   return out.SerializeAsString();
 }

@@ -68,6 +68,8 @@ class FakeMasters : public rpc::CallHandler {
   // Begins the next lineage, with a mirror that retains the moments from `floor` on. The sequence
   // is always 100.
   void Recover(uint64_t floor);
+  // From now on, an earlier moment may need the replica of a deleted file.
+  void StartMirror();
   // Returns a generation stamp. A test may use the next 100, too.
   uint64_t NewStamp();
   // What the list of volumes says of the history. A lower one than before is a rollback.
@@ -128,6 +130,7 @@ class FakeMasters : public rpc::CallHandler {
   ns::Position oldest_retained_ = {UINT64_MAX};
   uint64_t next_stamp_ = 5000;
   uint64_t last_stamp_ = 0;
+  bool mirrored_ = false;
   std::map<ns::BlockId, ns::BlockState> blocks_;
   std::map<ns::BlockId, ns::StoreBlock> stored_;
   std::map<ns::BlockId, ns::EndBlockRecovery> recovered_;
