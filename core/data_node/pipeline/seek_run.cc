@@ -1,6 +1,7 @@
 #include "core/data_node/pipeline/seek_run.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/status_macros.h"
 #include "core/data_node/store/segment_fetcher.h"
@@ -14,6 +15,8 @@ constexpr uint64_t kStepsInWindow = 128;
 constexpr uint64_t kCheapRunsInWindow = 32;
 // Neither a scan nor a run in another file suggests more than this part.
 constexpr uint64_t kWeakGuessesInWindow = 8;
+// A client needs time to read and parse the first half of a run before it can hang up.
+constexpr Duration kFirstPause = 4 * kMillisecond;
 constexpr Duration kLeastGrace = kMillisecond, kMostGrace = 20 * kMillisecond;
 
 }  // namespace
@@ -35,7 +38,7 @@ absl::Status SeekRun::Advance(uint64_t at, uint64_t limit) {
   if (is_scan_ || at < next_check_ || at >= limit) return absl::OkStatus();
   next_check_ = at + (limit - first_) / 8;
   // Without such pauses, the buffers of the socket would take all, and no guess would ever shrink.
-  return CheckClient(kLeastGrace);
+  return CheckClient(std::exchange(pause_, kLeastGrace));
 }
 
 uint64_t SeekRun::Guess() const {
@@ -51,18 +54,22 @@ absl::StatusOr<uint64_t> SeekRun::Extend(uint64_t at, Duration store_latency) {
   const CacheOptions& options = context_.options.cache;
   const uint64_t taken = at - std::min(first_, at);
   const uint64_t step = std::max(options.readahead_bytes / kStepsInWindow, options.page_bytes);
-  uint64_t run = taken < step / 2
-                     ? step / 2
-                     : std::max(2 * taken, options.readahead_bytes / kCheapRunsInWindow);
+  // A client that outlasts a guess has often just not got to its next seek yet.
+  const uint64_t grown = std::exchange(guessed_, false) ? taken + taken / 4 : 2 * taken;
+  uint64_t run =
+      taken < step / 2 ? step / 2 : std::max(grown, options.readahead_bytes / kCheapRunsInWindow);
   if (scan_from_ == 0) {
     client_->LimitBuffering();
     const uint64_t last = Guess();
-    if (last > taken) run = last;
+    guessed_ = last > taken;
+    if (guessed_) run = last;
     scan_from_ = std::max(2 * last, options.readahead_bytes / 4);
   }
   // A client that has its bytes needs a moment to read them. One that wants more pays for that.
   if (taken > 0)
     JFS_RETURN_IF_ERROR(CheckClient(std::clamp(store_latency / 8, kLeastGrace, kMostGrace)));
+  pause_ =
+      guessed_ && run >= options.readahead_bytes / kCheapRunsInWindow ? kFirstPause : kLeastGrace;
   next_check_ = std::max(at + step / 2, first_ + run / 2);
   is_scan_ = taken >= scan_from_;
   return is_scan_ ? UINT64_MAX : first_ + run;

@@ -57,7 +57,9 @@ class SeekRun {
   StreamingClient* const client_;
   uint64_t scan_from_ = 0;   // bytes of the run; 0 before its first miss
   uint64_t next_check_ = 0;  // an offset at which to look whether the client has left
+  Duration pause_ = 0;       // of that look
   uint64_t noted_ = 0;       // bytes of the run, as the next seek in this file will find them
+  bool guessed_ = false;     // the present limit comes from an earlier run
   bool is_scan_ = false;
 };
 
