@@ -46,5 +46,44 @@ TEST(DiskHealthTest, ADiskIsFullBeforeItRefusesABlock) {
   EXPECT_EQ(problem_with(100), "");
 }
 
+class SteppedEnv final : public ThreadEnv {
+ public:
+  Micros Now() override { return now; }
+  Micros now{kSecond};
+};
+
+TEST(DiskHealthTest, ADiskIsSlowWhileItsSyncsAre) {
+  SteppedEnv env;
+  SpaceOnlyDisk disk;
+  blocks::DiskHealth health(&env, {&disk}, /*reserve_bytes=*/0);
+  health.SetScanned(&disk, true);
+  const auto problem_after_syncs = [&](int rounds, int at_once, uint64_t bytes, Duration latency) {
+    for (int i = 0; i < rounds * at_once; ++i) {
+      if (i % at_once == 0) env.now = env.now + latency;
+      health.NoteSync(&disk, bytes, latency);
+    }
+    return health.StatusOf(&disk).problem();
+  };
+  const auto problem_after_probes = [&](int rounds, Duration latency) {
+    for (int i = 0; i < rounds; ++i) {
+      EXPECT_TRUE(health
+                      .Check(&disk,
+                             [&] {
+                               env.now = env.now + latency;
+                               return absl::OkStatus();
+                             })
+                      .ok());
+    }
+    return health.StatusOf(&disk).problem();
+  };
+  EXPECT_EQ(problem_after_probes(20, kSecond), "") << "no writer has suffered";
+  EXPECT_EQ(problem_after_syncs(1, 100, 100, 5 * kSecond), "") << "one stall";
+  EXPECT_EQ(problem_after_syncs(20, 1, 64 << 20, kSecond), "") << "many bytes";
+  EXPECT_EQ(problem_after_syncs(6, 1, 100, 400 * kMillisecond), "slow disk /disk");
+  EXPECT_EQ(problem_after_probes(20, 800 * kMillisecond), "slow disk /disk");
+  EXPECT_EQ(problem_after_probes(11, kMillisecond), "slow disk /disk");
+  EXPECT_EQ(problem_after_probes(1, kMillisecond), "");
+}
+
 }  // namespace
 }  // namespace jfs::data_server

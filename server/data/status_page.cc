@@ -177,7 +177,10 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   const blocks::DataServerInfo self = services.node->Describe();
   out->title = Concat("data server ", self.id);
   out->overview.figures = {net::UptimeTile()};
-  out->healthy = self.healthy();
+  // An overload makes all disks slow at once, and must not take their servers out of service.
+  blocks::DataServerInfo at_full_speed = self;
+  if (self.staging == blocks::Staging::kSlow) at_full_speed.staging = blocks::Staging::kGood;
+  out->healthy = at_full_speed.healthy();
   out->health = self.problem;
   if (out->healthy)
     out->health =

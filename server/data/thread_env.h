@@ -15,7 +15,7 @@
 namespace jfs::data_server {
 
 // The clock, the threads and the log of this process.
-class ThreadEnv final : public blocks::Env {
+class ThreadEnv : public blocks::Env {
  public:
   Micros Now() override;
   WallMillis WallNow() override { return os::WallNow(); }

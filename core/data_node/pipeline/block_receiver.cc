@@ -165,9 +165,13 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
   const bool sync = packet.sync || context_.options.buggify.Draw(BuggifyPoint::kNeedlessSync,
                                                                  block_.id + block_.bytes);
   if (!sync) return absl::OkStatus();
+  const Micros began = context_.env->Now();
   absl::Status synced = WriteHeldBack();
   if (synced.ok()) synced = claim_->files().Sync(&block_, context_.options.sync_journal_bytes);
   if (!synced.ok()) return Fail(packet.sequence, AckStatus::kError, std::move(synced));
+  context_.replicas->disks().NoteSync(claim_->files().disk(),
+                                      block_.bytes - std::exchange(synced_bytes_, block_.bytes),
+                                      context_.env->Now() - began);
   claim_->Publish(block_);
   return synced;
 }

@@ -113,7 +113,8 @@ class BlockReceiver {
 
   // While the next packet is already here, writes and acknowledgements are held back. Then many
   // packets need only one system call of each kind.
-  uint64_t written_ = 0;  // bytes of the block in the files
+  uint64_t written_ = 0;       // bytes of the block in the files
+  uint64_t synced_bytes_ = 0;  // of the block, at its last sync on this connection
   std::vector<Addition> additions_;
   std::vector<Pending> pending_;
 };

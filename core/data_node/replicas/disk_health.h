@@ -22,6 +22,8 @@ class DiskHealth {
  public:
   // A disk whose check takes longer is slow.
   static constexpr Duration kSlowCheck = 10 * kSecond;
+  // So is one whose syncs keep taking longer than this, at which a DataNode warns.
+  static constexpr Duration kSlowSync = 300 * kMillisecond;
 
   // The pointers must outlive it. New replicas leave `reserve_bytes` of each disk free.
   DiskHealth(Env* env, const std::vector<Disk*>& disks, uint64_t reserve_bytes);
@@ -31,6 +33,8 @@ class DiskHealth {
   absl::StatusOr<Disk*> Choose(uint64_t bytes, absl::FunctionRef<absl::Status(Disk*)> use);
   // Measures a disk, and takes the result of `probe` for its health. One thread for each disk.
   absl::Status Check(Disk* disk, absl::FunctionRef<absl::Status()> probe);
+  // Takes the latency of a writer's sync, which had so many new bytes.
+  void NoteSync(const Disk* disk, uint64_t bytes, Duration latency);
   // A disk is not used until the replicas on it are known.
   void SetScanned(const Disk* disk, bool scanned);
   // Records why the scan has skipped a replica, or OK. The disk stays in use.
@@ -59,11 +63,16 @@ class DiskHealth {
     Status status;
     uint64_t wanted_bytes = 0;  // with less room, it is full
     Micros slow_from = kNever;  // while a check runs
+    // Slow syncs raise it, and fast ones lower it. From its limit back to 0, the disk is slow.
+    uint32_t strikes = 0;
+    bool slow_syncs = false;
+    Micros counted = {};  // the end of the last slow sync
   };
 
   // These REQUIRE that the monitor is held.
   Entry& EntryOf(const Disk* disk);
   Status Describe(const Entry& entry) const;
+  void CountSync(Entry* entry, Duration latency, Duration allowed);
 
   // Returns the free bytes.
   absl::StatusOr<uint64_t> Measure(Disk* disk);

@@ -87,6 +87,7 @@ class ReplicaFiles {
 
   // The file with the bytes, and the offset in the block at which it begins.
   uint64_t start() const { return start_; }
+  const Disk* disk() const { return disk_; }
   LocalFile file() const;
   // Like Remove, but may give the checksum file to `spares`. REQUIRES: nobody reads these files.
   absl::Status Retire(SpareFiles* spares);

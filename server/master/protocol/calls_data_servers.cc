@@ -117,6 +117,15 @@ Answer DatanodeReportAnswer(const ServiceFacts& facts, const Plan& plan, const L
   return Serialized(out);
 }
 
+Answer SlowReportAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+  GetSlowDatanodeReportResponseProto out;
+  for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
+    if (server.staging == blocks::Staging::kSlow)
+      FillReport(facts, server, out.add_datanodeinfoproto());
+  }
+  return Serialized(out);
+}
+
 Answer StorageReportAnswer(const ServiceFacts& facts, const Plan& plan, const LocalState&) {
   GetDatanodeStorageReportResponseProto out;
   for (const blocks::DataServerInfo* server : ServersOf(facts, plan)) {
@@ -159,9 +168,8 @@ constexpr MethodEntry kDataServerCalls[] = {
     {"getDatanodeReport", kServed, kUnchecked, "datanodeReport", Planned<PlanGetDatanodeReport>},
     {"getDatanodeStorageReport", kServed, kUnchecked, "getDatanodeStorageReport",
      Planned<PlanGetDatanodeStorageReport>},
-    {"getSlowDatanodeReport", kFeatureOff, kUnchecked, "",
-     Planned<PlanLocal<GetSlowDatanodeReportRequestProto,
-                       EmptyLocally<GetSlowDatanodeReportResponseProto>>>},
+    {"getSlowDatanodeReport", kServed, kUnchecked, "",
+     Planned<PlanLocal<GetSlowDatanodeReportRequestProto, SlowReportAnswer>>},
 };
 
 }  // namespace
