@@ -31,6 +31,7 @@ _UNITS = {
     "net/hdfs/client": "client_warm",
     "cli": "cli_cold",
     "core/history": "cli_cold",
+    "core/restore": "cli_cold",
     "net/http": "daemon_cold",
     "server/daemon": "daemon_cold",
     "server/data/config": "daemon_cold",

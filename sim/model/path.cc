@@ -31,7 +31,10 @@ Place PlaceOf(const Tree& root, const std::string& path) {
   if (asked[1] == "raw") {
     // HDFS does not resolve a second /.reserved.
     if (asked == Names{".reserved", "raw", ".reserved"}) return {asked, true};
-    return {Names(asked.begin() + 2, asked.end()), true};
+    const Names rest(asked.begin() + 2, asked.end());
+    // Unlike in HDFS, an inode id may follow.
+    const bool by_id = rest.size() > 2 && rest[0] == ".reserved" && rest[1] == ".inodes";
+    return {by_id ? PlaceOf(root, Join(rest)).names : rest, true};
   }
   if (asked[1] != ".inodes" || asked.size() == 2) return {asked};
   const std::string& number = asked[2];

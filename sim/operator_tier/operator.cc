@@ -55,7 +55,8 @@ constexpr struct {
                  {"rogue writers", &MakeRogueWriterActor},
                  {"volumes", &MakeVolumeActor},
                  {"bulk", &MakeBulkActor},
-                 {"scans", &MakeScanActor}};
+                 {"scans", &MakeScanActor},
+                 {"restored paths", &MakeRestoreActor}};
 
 struct Procedure {
   const char* name;

@@ -6,7 +6,6 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/block_manager/volume_health.h"
-#include "core/node/startup/offline_recovery.h"
 #include "core/ns/recovery/fsck.h"
 #include "core/ns/recovery/upgrade.h"
 #include "core/ns/rows/index_rows.h"
@@ -16,6 +15,7 @@
 #include "sim/operator_tier/call_masters.h"
 #include "sim/operator_tier/inject_faults.h"
 #include "sim/operator_tier/meta_directory_drill.h"
+#include "sim/operator_tier/offline_load.h"
 #include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/violation.h"
 
@@ -32,15 +32,6 @@ bool TryCommand(Deployment* masters, const ns::Operation& operation) {
 
 void RunCommand(Deployment* masters, const ns::Operation& operation, const char* name) {
   if (!TryCommand(masters, operation)) Violate("procedure", Concat(name, " fails"));
-}
-
-node::MirrorConfig ForLoading(node::MirrorConfig config, const mirror::RecoveryTarget& target,
-                              bool clone) {
-  config.upload = false;
-  config.recovery = true;
-  config.load_limits.target = target;
-  config.load_limits.clone = clone;
-  return config;
 }
 
 bool LoadHasFailed(const std::unique_ptr<Process>& master) {
@@ -244,24 +235,12 @@ void Runbook::CheckLoaded(const CommittedHistory* history) const {
 Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& target) {
   Deployment* const masters = AddMasters();
   kv::MemoryStore rows;
-  const auto recovery = *node::OfflineRecovery::Create(
-      {ForLoading(mirror->config, target, /*clone=*/false), {}}, &rows, world_->now());
-  const auto answers = std::make_shared<std::vector<node::MirrorAnswered>>();
-  for (; !recovery->finished(); Sleep(20 * kMillisecond)) {
-    absl::StatusOr<node::Output> out =
-        recovery->Step(world_->now(), Deployment::TrueTime(*world_), std::exchange(*answers, {}));
-    if (!out.ok()) {
-      world_->Trace("!op", MessageOf(out.status()));
-      return nullptr;
-    }
-    for (node::CallMirror& call : out->mirror) {
-      mirror->service.Call(
-          DecisionKey::Of(5001, deployments_.size()), call.token.value, std::move(call.request),
-          call.options, [] { return Tablestore::Caller::kConnected; },
-          [answers, token = call.token](mirror::StoreOutcome outcome) {
-            answers->push_back({token, std::move(outcome)});
-          });
-    }
+  if (const absl::Status loaded =
+          LoadOffline(world_, DecisionKey::Of(5001, deployments_.size()), &mirror->service,
+                      ForLoading(mirror->config, target, /*clone=*/false), &rows);
+      !loaded.ok()) {
+    world_->Trace("!op", MessageOf(loaded));
+    return nullptr;
   }
   masters->masters().back()->state().Replace(rows.contents());
   if (masters->history() != nullptr) masters->history()->AdoptRows(rows.contents());

@@ -99,6 +99,9 @@ std::unique_ptr<Actor> MakeVolumeActor();
 std::unique_ptr<Actor> MakeBulkActor();
 // Reads a directory of cold files in order, and replaces some that are being prefetched.
 std::unique_ptr<Actor> MakeScanActor();
+// Damages a table, and restores it with processes that are killed. It must appear only when it is
+// whole, and what it replaces must stay.
+std::unique_ptr<Actor> MakeRestoreActor();
 
 }  // namespace jfs::sim
 
