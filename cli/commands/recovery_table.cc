@@ -1,27 +1,50 @@
 #include "cli/admin/jfs_commands.h"
 #include "cli/commands/command.h"
-#include "cli/history/history_commands.h"
+#include "cli/history/history_command.h"
+#include "cli/history/restore_command.h"
 #include "cli/launch/clone_command.h"
 #include "cli/recovery/recover_command.h"
+#include "core/base/concat.h"
 
 namespace jfs::cli {
 namespace {
 
-std::shared_ptr<HistoryOptions> DeclareHistory(CLI::App* app) {
-  auto options = Keep<HistoryOptions>();
+void DeclareInquiry(CLI::App* app, InquiryOptions* options) {
   app->add_option("PATH", options->path, "/path, or jfs://namespace/path")->required();
   app->add_option("--memory", options->memory_mib, "Memory limit for the journal, in MiB")
       ->check(CLI::Range(1, 1 << 20))
       ->capture_default_str();
-  return options;
 }
 
 // An unset variable of a script must not select the latest moment.
-void DeclareMoment(CLI::App* app, std::string* at) {
-  app->add_option("--at", *at,
-                  "A position such as 1:96412, or a time such as '2026-03-01 14:30' or '10 minutes "
-                  "ago'; default: the latest")
+void DeclareMoment(CLI::App* app, std::string* at, std::string_view by_default = "the latest") {
+  app->add_option(
+         "--at", *at,
+         Concat("A position such as 1:96412, or a time such as '2026-03-01 14:30' or '10 minutes "
+                "ago'; default: ",
+                by_default))
       ->check([](const std::string& text) { return std::string(text.empty() ? "is empty" : ""); });
+}
+
+Invocation DeclareRestore(bool undelete, CLI::App* app, ServiceFlags* flags) {
+  auto options = Keep<RestoreOptions>();
+  options->undelete = undelete;
+  DeclareInquiry(app, options.get());
+  if (undelete) {
+    app->add_option(
+        "--at", options->at,
+        "The position of the deletion, as 'nameraft history' prints it; default: the last");
+  } else {
+    DeclareMoment(app, &options->at, "just before the last deletion of PATH");
+    app->add_option("--work-dir", options->work_directory,
+                    "Directory for the metadata of that moment; default: TMPDIR, else /tmp");
+  }
+  app->add_option("--to", options->to, "A new path to restore to; default: PATH");
+  app->add_option("--threads", options->threads, "Files to copy at once")
+      ->check(CLI::Range(1, 256))
+      ->capture_default_str();
+  app->add_flag("--dry-run", options->dry_run, "Change nothing, and say what would come back");
+  return [=] { return RestorePath(*flags, *options); };
 }
 
 void DeclareOverrides(CLI::App* app, Words* overrides) {
@@ -95,24 +118,23 @@ std::vector<Subcommand> RecoveryCommands() {
        "Prints the changes of a path that the mirror's journal retains.\n"
        "Reads the mirror, so it needs a master's configuration (--conf).",
        [](CLI::App* app, ServiceFlags* flags) -> Invocation {
-         auto options = DeclareHistory(app);
+         auto options = Keep<InquiryOptions>();
+         DeclareInquiry(app, options.get());
          OfferJson(app, flags);
          return [=] { return History(*flags, *options); };
        }},
+      {"restore", "", "/warehouse/sales --at '10 minutes ago'",
+       "Brings a file or directory back as it was. Superusers only.\n"
+       "What is at PATH now is set aside once the copy is complete. Repeat an interrupted restore "
+       "to resume it. "
+       "Reads the mirror, so it needs a master's configuration (--conf).\n"
+       "Exit code 0: everything was restored.",
+       std::bind_front(DeclareRestore, /*undelete=*/false)},
       {"undelete", "jfs -undelete", "/warehouse/sales",
-       "Restores a deleted file or directory from the mirror's journal. Superusers only.\n"
-       "Needs a master's configuration (--conf). With Tablestore, deleted data is retained for "
-       "ten\n"
-       "minutes by default; garbage collection pauses while this runs. Exit code 0: everything was "
-       "restored.",
-       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
-         auto options = DeclareHistory(app);
-         app->add_option(
-             "--at", options->at,
-             "The position of the deletion, as 'nameraft history' prints it; default: the last");
-         app->add_option("--to", options->to, "Destination; default: the original path");
-         return [=] { return Undelete(*flags, *options); };
-       }},
+       "Restores a deleted path, but never replaces one. Superusers only.\n"
+       "See nameraft restore. With Tablestore, deleted data is retained for ten minutes by "
+       "default.",
+       std::bind_front(DeclareRestore, /*undelete=*/true)},
       {"clone", "", "--at '10 minutes ago'",
        "Serves an earlier moment read-only, beside the running cluster.\n"
        "Only reads from the store. Runs until it is interrupted, and then removes its files.",

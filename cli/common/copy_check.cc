@@ -33,7 +33,8 @@ Result<std::string_view> ObservedSource::Next() {
 
 Result<std::string_view> CheckedSource::Next() {
   Result<std::string_view> piece = source_->Next();
-  if (!piece.ok()) return piece;
+  failed_ = !piece.ok();
+  if (failed_) return piece;
   crc32c_ = Crc32c(*piece, crc32c_);
   bytes_ += piece->size();
   return piece;

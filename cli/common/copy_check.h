@@ -42,11 +42,13 @@ class CheckedSource : public client::ByteSource {
 
   uint64_t bytes() const { return bytes_; }
   uint32_t crc32c() const { return crc32c_; }
+  bool failed() const { return failed_; }
 
  private:
   client::ByteSource* const source_;
   uint64_t bytes_ = 0;  // that are in the checksum
   uint32_t crc32c_ = 0;
+  bool failed_ = false;
 };
 
 // Compares a closed file of the cluster with the bytes that were written into it. The data servers

@@ -140,8 +140,8 @@ class RunningClone {
               << address.ToString() << "/\n";
     for (const auto& [name, port] : service.namespace_port)
       std::cout << "Its namespace " << name << " is on port " << port << '\n';
-    std::cout << "To copy something back: nameraft fs -cp -p jfs://" << address.ToString()
-              << "/PATH /PATH\nCtrl-C ends the clone." << std::endl;
+    std::cout << "To copy something back: nameraft restore /PATH --at " << position
+              << "\nCtrl-C ends the clone." << std::endl;
     absl::Status status;
     while (status.ok()) status = Pause();
     return absl::IsCancelled(status) ? absl::OkStatus() : status;

@@ -22,6 +22,15 @@ absl::StatusOr<mirror::RecoveryTarget> ParseMoment(const std::string& at) {
   return master::ParseRecoveryTarget(ResolveRelativeTime(at, absl::Now()));
 }
 
+absl::StatusOr<master::MirrorConfig> ReadCloneConfig(const daemon::ConfigReader& reader,
+                                                     const std::string& at) {
+  master::MirrorConfig config{.recovery = true, .clone = true, .seal_after = 30 * kSecond};
+  JFS_ASSIGN_OR_RETURN(config.bucket, daemon::ReadStoreSettings(reader, master::kMirrorPrefix));
+  config.refuses_secured = !reader.Has("hadoop.security.authentication");
+  JFS_ASSIGN_OR_RETURN(config.target, ParseMoment(at));
+  return config;
+}
+
 absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadWithProgress(
     const ServiceFlags& flags, const master::MirrorConfig& mirror, const ns::SetLimits& limits,
     kv::StateStore* into, Findings* findings) {

@@ -248,15 +248,6 @@ absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
   return absl::OkStatus();
 }
 
-absl::StatusOr<master::MirrorConfig> ReadCloneConfig(const daemon::ConfigReader& reader,
-                                                     const std::string& at) {
-  master::MirrorConfig config{.recovery = true, .clone = true, .seal_after = 30 * kSecond};
-  JFS_ASSIGN_OR_RETURN(config.bucket, daemon::ReadStoreSettings(reader, master::kMirrorPrefix));
-  config.refuses_secured = !reader.Has("hadoop.security.authentication");
-  JFS_ASSIGN_OR_RETURN(config.target, ParseMoment(at));
-  return config;
-}
-
 }  // namespace
 
 int Rehearse(const ServiceFlags& flags, const RehearseOptions& options) {

@@ -99,7 +99,7 @@ absl::StatusOr<kv::MemoryStore> ReadDeletedRows(const KeptJournal& journal,
         if (moment.sequence() >= deletion.moment.sequence()) removal.Add(row);
         if (removal.bytes() > most_bytes) {
           return absl::ResourceExhaustedError(
-              "the deleted tree is too large. Allow more with -memory, or bring its directories "
+              "the deleted tree is too large. Allow more with --memory, or bring its directories "
               "back one by one");
         }
         return removal.complete() ? absl::CancelledError() : absl::OkStatus();

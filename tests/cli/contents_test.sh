@@ -107,29 +107,31 @@ wants 0 "1 file with" past -undelete /in/d/e/small -to /small
 wants 0 "SOMETHING" jindo fs -cat /small
 wants 1 "there is no such deletion" past -undelete /in/many
 
-# Whoever may write the parent can exchange the directory that -undelete works in.
+# Whoever may write the root can exchange the directory that -undelete works in.
 # Runs the command in short slices, and leaves it stopped midway. Fails if it has finished before.
 stop_undelete_midway() {
   jindo fs -rm -r -skipTrash /put/many > /dev/null || fail "/put/many cannot be deleted"
-  "$work/bin/jindo" jfs -undelete /put/many --conf "$work/cluster/conf/master-1.cfg" > "$work/undelete.out" 2>&1 &
+  "$work/bin/jindo" jfs -undelete /put/many --threads 1 --conf "$work/cluster/conf/master-1.cfg" > "$work/undelete.out" 2>&1 &
   undelete=$!
   while kill -STOP "$undelete" 2> /dev/null; do
-    if [[ $(jindo fs -count /put/many._UNDELETING_ 2> /dev/null | awk '{ print $2 }') =~ ^[1-9][0-9]?$ ]]; then return 0; fi
+    if [[ $(jindo fs -count '/.restoring-*/tree' 2> /dev/null | awk '{ print $2 }') =~ ^[1-9][0-9]?$ ]]; then return 0; fi
     kill -CONT "$undelete"
     sleep 0.02
   done
   wait "$undelete" || fail "-undelete fails: $(cat "$work/undelete.out")"
   return 1
 }
-jindo fs -chmod 777 /put
+jindo fs -chmod 777 /
 jindo fs -put "$tree/d/blocks" /put/d/blocks
 until stop_undelete_midway; do :; done
-jindo fs --user eve -mv /put/many._UNDELETING_ /put/aside
-jindo fs --user eve -mkdir /put/many._UNDELETING_
+staging=$(jindo fs -ls -C -d '/.restoring-*')
+jindo fs --user eve -mv "$staging" /aside
+jindo fs --user eve -mkdir "$staging"
 kill -CONT "$undelete"
 wait "$undelete" || fail "-undelete fails after the exchange: $(cat "$work/undelete.out")"
-[[ $(jindo fs -ls /put/many._UNDELETING_) == "" ]] || fail "-undelete wrote into the directory of another user"
-jindo fs -rmdir /put/many._UNDELETING_
+[[ $(jindo fs -ls "$staging") == "" ]] || fail "-undelete wrote into the directory of another user"
+jindo fs -rmdir "$staging"
+jindo fs -chmod 755 /
 same /put
 
 # ---- Backups hold objects ----

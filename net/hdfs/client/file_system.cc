@@ -157,12 +157,13 @@ Result<void> FileSystem::CheckAccess(const std::string& path, uint32_t action) {
   return Do<hdfs::CheckAccessResponseProto>("checkAccess", request);
 }
 
-Result<bool> FileSystem::Mkdirs(const std::string& path, uint32_t mode, uint32_t unmasked) {
+Result<bool> FileSystem::Mkdirs(const std::string& path, uint32_t mode, uint32_t unmasked,
+                                bool create_parent) {
   hdfs::MkdirsRequestProto request;
   request.set_src(path);
   request.mutable_masked()->set_perm(mode);
   request.mutable_unmasked()->set_perm(unmasked);
-  request.set_createparent(true);  // like Hadoop's shell, which has checked the parent itself
+  request.set_createparent(create_parent);
   JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::MkdirsResponseProto>("mkdirs", request));
   return response.result();
 }
@@ -601,6 +602,48 @@ Result<DiffPage> FileSystem::DiffSnapshots(const std::string& path, const std::s
   JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetSnapshotDiffReportListingResponseProto>(
                                         "getSnapshotDiffReportListing", request));
   return std::move(*response.mutable_diffreport());
+}
+
+Result<bool> FileSystem::SetSafeMode(std::optional<bool> on) {
+  hdfs::SetSafeModeRequestProto request;
+  request.set_action(!on.has_value() ? hdfs::SAFEMODE_GET
+                     : *on           ? hdfs::SAFEMODE_ENTER
+                                     : hdfs::SAFEMODE_LEAVE);
+  request.set_checked(true);
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::SetSafeModeResponseProto>("setSafeMode", request));
+  return response.result();
+}
+
+Result<hdfs::ListOpenFilesResponseProto> FileSystem::ListOpenFiles(const std::string& prefix,
+                                                                   int64_t after) {
+  hdfs::ListOpenFilesRequestProto request;
+  request.set_id(after);
+  request.add_types(hdfs::ALL_OPEN_FILES);
+  request.set_path(prefix);
+  return Call<hdfs::ListOpenFilesResponseProto>("listOpenFiles", request);
+}
+
+Result<bool> FileSystem::RecoverLease(const std::string& path) {
+  hdfs::RecoverLeaseRequestProto request;
+  request.set_src(path);
+  request.set_clientname(client_name());
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::RecoverLeaseResponseProto>("recoverLease", request));
+  return response.result();
+}
+
+Result<bool> FileSystem::IsFileClosed(const std::string& path) {
+  hdfs::IsFileClosedRequestProto request;
+  request.set_src(path);
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::IsFileClosedResponseProto>("isFileClosed", request));
+  return response.result();
+}
+
+Result<void> FileSystem::FinalizeUpgrade() {
+  return Do<hdfs::FinalizeUpgradeResponseProto>("finalizeUpgrade",
+                                                hdfs::FinalizeUpgradeRequestProto());
 }
 
 Result<int64_t> FileSystem::GetCurrentTxid() {

@@ -114,7 +114,8 @@ class FileSystem {
 
   // Creates a directory and its missing parents. `mode` is the mode after the umask, `unmasked` the
   // one before it. The server uses `unmasked` if the parent has a default ACL.
-  Result<bool> Mkdirs(const std::string& path, uint32_t mode, uint32_t unmasked);
+  Result<bool> Mkdirs(const std::string& path, uint32_t mode, uint32_t unmasked,
+                      bool create_parent = true);
   struct NewFile {
     uint32_t mode = 0644;
     uint32_t unmasked = 0666;
@@ -235,6 +236,16 @@ class FileSystem {
   Result<::hadoop::hdfs::EncryptionZoneProto> GetZone(const std::string& path);
   // Returns the paths of all zones. Superusers only.
   Result<std::vector<std::string>> ListZones();
+
+  // Returns whether safe mode is on afterwards. Without `on`, it only asks.
+  Result<bool> SetSafeMode(std::optional<bool> on);
+  // Returns one page of the files with an inode id above `after`. Superusers only.
+  Result<::hadoop::hdfs::ListOpenFilesResponseProto> ListOpenFiles(const std::string& prefix,
+                                                                   int64_t after);
+  // Both return whether the file is closed.
+  Result<bool> RecoverLease(const std::string& path);
+  Result<bool> IsFileClosed(const std::string& path);
+  Result<void> FinalizeUpgrade();
 
   // The two calls of inotify. Superusers only.
   Result<int64_t> GetCurrentTxid();
