@@ -115,6 +115,18 @@ class PagesTest(unittest.TestCase):
         self.assertEqual(self.browser.read("#trail a"), ["test", "data", HOSTILE])
         self.assertEqual(self.browser.evaluate("document.querySelectorAll('main img, main b').length"), 0)
 
+    def test_treemap(self):
+        sizes = {"sales/2025/part": 50, "sales/2026/part": 10, "logs/part": 25, "notes": 15}
+        for name, size in sizes.items():
+            call(self.origin, "PUT", f"/lake/{name}", "CREATE", bytes(size << 10))
+        self.browser.visit(self.origin + "/browse#/lake")
+        wait_for("all tiles are there", lambda: self.browser.read("#treemap strong") == ["sales/", "logs/", "notes"])
+        areas = self.browser.evaluate("[...document.querySelectorAll('#treemap a')].map(a => a.offsetWidth * a.offsetHeight)")
+        self.assertEqual([round(20 * area / sum(areas)) * 5 for area in areas], [60, 25, 15])
+        self.inspect("treemap")
+        self.click("#treemap a")
+        wait_for("the subdirectory is shown", lambda: self.browser.read("#treemap strong") == ["2025/", "2026/"])
+
     def test_blocks_and_preview_of_a_file(self):
         call(self.origin, "PUT", "/long", "CREATE", b"<b>first" + b"\n" * 40000 + b"last")
         self.browser.visit(self.origin + "/browse#/long")

@@ -6,7 +6,8 @@ const MOST_FOUND = 1000;
 const MOST_SEARCHED = 200000;
 const MOST_LISTED = 20000;
 // So many directories of a listing are measured without a click.
-const MOST_MEASURED = 50;
+const MOST_MEASURED = 300;
+const MOST_TILES = 40;
 const PREVIEW_BYTES = 32768;
 
 const element = id => document.getElementById(id);
@@ -92,6 +93,44 @@ async function measure(of, entry) {
     if (!of.calls.signal.aborted) entry.refusal = error.message;
   }
   entry.row?.cells[1].replaceChildren(drawSize(entry));
+  if (of == view) drawTreemap();
+}
+
+const sumSizes = entries => entries.reduce((sum, entry) => sum + entry.size, 0);
+
+// Cuts the longer side of a box so that both parts get about half of the bytes. `entries` are
+// sorted, the largest first.
+function placeTiles(entries, box) {
+  if (entries.length == 1) return [{entry: entries[0], ...box}];
+  const total = sumSizes(entries);
+  let cut = 1;
+  while (cut + 1 < entries.length && sumSizes(entries.slice(0, cut + 1)) <= total / 2) cut++;
+  const [start, length] = box.width > box.height ? ['left', 'width'] : ['top', 'height'];
+  const first = box[length] * sumSizes(entries.slice(0, cut)) / total;
+  return [...placeTiles(entries.slice(0, cut), {...box, [length]: first}),
+    ...placeTiles(entries.slice(cut), {...box, [start]: box[start] + first, [length]: box[length] - first})];
+}
+
+function drawTile({entry, ...box}) {
+  const size = formatBytes(entry.size);
+  const tile = make(entry.path ? 'a' : 'span', '', {title: `${reveal(entry.name)}: ${size}`});
+  if (entry.path) tile.href = '#' + encodePath(entry.path);
+  tile.classList.toggle('folder', Boolean(entry.directory));
+  for (const [side, pixels] of Object.entries(box)) tile.style[side] = pixels + 'px';
+  if (box.width > 60 && box.height > 44) tile.append(make('strong', entry.name + (entry.directory ? '/' : '')), size);
+  return tile;
+}
+
+function drawTreemap() {
+  const map = element('treemap');
+  const tiles = view.entries.filter(entry => entry.size > 0).sort((a, b) => b.size - a.size).slice(0, MOST_TILES);
+  map.hidden = view.search || !tiles.length;
+  if (map.hidden) return;
+  // It also has the entries that are not loaded or not measured, so that the areas are true.
+  const rest = Math.max(view.total ?? 0, sumSizes(view.entries.filter(entry => entry.size > 0))) - sumSizes(tiles);
+  if (rest > 0) tiles.push({name: 'others', size: rest});
+  tiles.sort((a, b) => b.size - a.size);
+  map.replaceChildren(...placeTiles(tiles, {left: 0, top: 0, width: map.clientWidth, height: map.clientHeight}).map(drawTile));
 }
 
 const linkSnapshots = path => make('a', 'snapshots', {className: 'snapshots', href: '#' + encodePath(join(path, '.snapshot'))});
@@ -120,6 +159,7 @@ function drawEntries() {
     button.parentNode.ariaSort = button.dataset.key != key ? null : sign > 0 ? 'ascending' : 'descending';
   }
   element('listing').hidden = false;
+  drawTreemap();
   if (view.search) return;
   const all = view.entries.length + view.remaining;
   element('more').hidden = !view.remaining || view.entries.length >= MOST_LISTED;
@@ -190,6 +230,8 @@ async function drawSummary(of) {
   const {FileStatus: status} = await call(of, of.path, 'GETFILESTATUS');
   if (status.snapshotEnabled) element('trail').append(' (', linkSnapshots(of.path), ')');
   const {ContentSummary: sum} = await call(of, of.path, 'GETCONTENTSUMMARY');
+  of.total = sum.length;
+  if (of == view) drawTreemap();
   element('summary').textContent =
       `${formatBytes(sum.length)} in ${countOf(sum.fileCount, 'file', 'files')} and ` +
       `${countOf(sum.directoryCount, 'directory', 'directories')}.` +
@@ -295,6 +337,7 @@ for (const button of document.querySelectorAll('th button')) {
     drawEntries();
   };
 }
+onresize = drawTreemap;
 onhashchange = () => {
   element('words').value = '';
   openDirectory();
