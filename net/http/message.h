@@ -43,6 +43,9 @@ struct HttpResponse {
   std::string type = kPlainText;
   std::string body;
   std::vector<std::pair<std::string, std::string>> headers;
+  // Replaces the standard phrase after the status, for clients that show nothing else of an error.
+  // One line of printable ASCII. Such a response has none of `headers`.
+  std::string reason = {};
 };
 
 }  // namespace jfs::net

@@ -157,7 +157,26 @@ MHD_Result Queue(MHD_Connection* connection, HttpResponse head, MHD_Response* bo
   return queued;
 }
 
+// Bypasses the library, so the connection must be closed afterwards.
+void SendDirectly(const Visitor& visitor, const HttpResponse& page, size_t length) {
+  const std::string text =
+      Concat("HTTP/1.1 ", page.status, " ",
+             page.reason.empty() ? MHD_get_reason_phrase_for(page.status) : page.reason,
+             "\r\nContent-Type: ", page.type, "\r\nContent-Length: ", length,
+             "\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n", page.body);
+  if (gnutls_session_t session = FindTlsSession(visitor.connection)) {
+    (void)gnutls_record_send(session, text.data(), text.size());
+  } else {
+    (void)send(visitor.fd, text.data(), text.size(), MSG_NOSIGNAL);
+  }
+}
+
 MHD_Result Queue(MHD_Connection* connection, HttpResponse page) {
+  // The library knows only the standard phrases.
+  if (!page.reason.empty()) {
+    SendDirectly(*VisitorOf(connection), page, page.body.size());
+    return MHD_NO;
+  }
   MHD_Response* const body =
       MHD_create_response_from_buffer(page.body.size(), page.body.data(), MHD_RESPMEM_MUST_COPY);
   return Queue(connection, std::move(page), body);
@@ -207,15 +226,7 @@ void RefuseRestOfBody(Visitor* visitor) {
   const HttpExchange::Head head = visitor->exchange->TakeHead();
   const HttpResponse& page = head.response;
   const size_t length = page.body.size() + (head.streams ? 1 : 0);  // a broken stream stays broken
-  const std::string text =
-      Concat("HTTP/1.1 ", page.status, " ", MHD_get_reason_phrase_for(page.status),
-             "\r\nContent-Type: ", page.type, "\r\nContent-Length: ", length,
-             "\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n", page.body);
-  if (gnutls_session_t session = FindTlsSession(visitor->connection)) {
-    (void)gnutls_record_send(session, text.data(), text.size());
-  } else {
-    (void)send(visitor->fd, text.data(), text.size(), MSG_NOSIGNAL);
-  }
+  SendDirectly(*visitor, page, length);
 }
 
 bool HasHungUp(int fd) {

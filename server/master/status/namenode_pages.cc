@@ -22,7 +22,9 @@ constexpr std::pair<std::string_view, const char*> kMovedPages[] = {
 };
 
 constexpr std::pair<std::string_view, const char*> kMissingPages[] = {
-    {"/imagetransfer", "There is no fsimage. Use 'nameraft backup DIR'."},
+    {"/imagetransfer",
+     "There is no fsimage. Use 'nameraft usage' or 'nameraft dump' for reports, and 'nameraft "
+     "backup' for backups."},
     {"/logLevel", "Set log.level in the configuration file, and send SIGHUP."},
     {"/logs", "Read the log on the machine of the master."},
     {"/logs/", "Read the log on the machine of the master."},
@@ -123,7 +125,8 @@ std::optional<net::HttpResponse> AnswerLikeNameNode(const net::HttpRequest& requ
   for (const auto& [missing, instead] : kMissingPages) {
     if (path != missing) continue;
     return net::HttpResponse{.status = 404,
-                             .body = Concat("This service has no ", path, ". ", instead, "\n")};
+                             .body = Concat("This service has no ", path, ". ", instead, "\n"),
+                             .reason = path == "/imagetransfer" ? instead : ""};
   }
   if (path != "/jmx" && path != "/isActive") return std::nullopt;
   if (snapshot == nullptr) return net::HttpResponse{.status = 503, .body = "starting\n"};
