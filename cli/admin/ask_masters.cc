@@ -31,4 +31,12 @@ net::HostPort ClientAddressOf(const std::vector<StatusAnswer>& answers, uint32_t
   return *address;
 }
 
+rpc::IpcClient::Options OptionsForAsking(const ServiceFlags& flags, const net::HostPort& master,
+                                         Duration timeout) {
+  rpc::IpcClient::Options options = OptionsForOnly(flags, master);
+  options.connect_timeout = options.answer_timeout = options.give_up_after = timeout;
+  options.on_delay = nullptr;
+  return options;
+}
+
 }  // namespace jfs::cli

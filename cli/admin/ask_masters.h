@@ -27,6 +27,10 @@ inline constexpr Duration kAskTimeout = 3 * kSecond;  // for a master that does 
 // Checks within `timeout` that a process listens there. A client would keep trying for longer.
 absl::Status ProbeMaster(const net::HostPort& master, Duration timeout);
 
+// Returns the options of a client that calls only this master, and gives up after `timeout`.
+rpc::IpcClient::Options OptionsForAsking(const ServiceFlags& flags, const net::HostPort& master,
+                                         Duration timeout);
+
 // Asks only this master.
 template <typename Response>
 MasterAnswer<Response> AskOne(const ServiceFlags& flags, const net::HostPort& master,
@@ -37,11 +41,7 @@ MasterAnswer<Response> AskOne(const ServiceFlags& flags, const net::HostPort& ma
     out.trouble = std::string(reached.message());
     return out;
   }
-  rpc::IpcClient::Options options = OptionsForOnly(flags, master);
-  options.connect_timeout = timeout;
-  options.answer_timeout = timeout;
-  options.give_up_after = timeout;
-  rpc::IpcClient client(std::move(options));
+  rpc::IpcClient client(OptionsForAsking(flags, master, timeout));
   const rpc::IpcClient::Result result = client.Call(rpc::kJindoProtocol, method, request);
   if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
     out.trouble = call.failure().message;

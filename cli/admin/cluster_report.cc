@@ -2,14 +2,17 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include <nlohmann/json.hpp>
 
 #include "cli/common/shown_size.h"
 #include "core/base/concat.h"
 #include "core/blocks/heartbeat.h"
 #include "core/blocks/ownership.h"
+#include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/rpc/ipc_message.h"
@@ -96,7 +99,7 @@ std::string WhyTheyWait(const ReportFacts& facts) {
     case Dead::SAFE_MODE:
       return "nothing is deleted in safe mode";
     case Dead::HELD:
-      return "a backup or a running undelete holds them, or a promise of the store's former owner";
+      return "a backup or a running restore holds them, or a promise of the store's former owner";
     case Dead::NOT_OWNER:
       return "this cluster does not own the block store";
     case Dead::RECOVERY_MAY_NEED_IT:
@@ -203,6 +206,105 @@ std::string FindStoreProblem(const ClusterReport& cluster) {
   return "";
 }
 
+std::string ShownReadiness(const ReportFacts& facts) {
+  const std::string trouble = WhyNotReady(facts);
+  return Concat("Ready: ", trouble.empty() ? "yes" : "no, ", trouble, "\n");
+}
+
+std::string ShownStored(const ReportFacts& facts) {
+  std::string out = ShownSize(facts.cluster->filebytes()) + " in files";
+  const DeadObjects dead = facts.dead_objects.value_or(DeadObjects());
+  if (dead.snapshot_bytes > 0)
+    out += Concat(", ", ShownSize(dead.snapshot_bytes), " only in snapshots");
+  if (dead.bytes > 0)
+    out +=
+        Concat(", ", dead.all ? "" : "more than ", ShownSize(dead.bytes), " deleted but retained");
+  return out;
+}
+
+void AddConcernsOf(const ClusterReport::DataServer& server, std::vector<std::string>* out) {
+  const std::string name = Concat("data server ", server.hostname(), " (", server.address(), ":",
+                                  server.dataport(), ")");
+  if (!server.alive()) {
+    if (!IsRetired(server)) out->push_back(name + " is dead");
+    return;
+  }
+  if (!server.problem().empty()) out->push_back(Concat(name, ": ", server.problem()));
+  if (!server.obstacle().empty())
+    out->push_back(Concat(name, " is not drained yet: ", server.obstacle()));
+  if (server.lostandfound() > 0)
+    out->push_back(
+        Concat(name, " has ", Counted(server.lostandfound(), "replica"), " in lost+found"));
+}
+
+// Returns what an operator should look at, whether or not clients feel it yet.
+std::vector<std::string> ListConcerns(const ReportFacts& facts) {
+  std::vector<std::string> out;
+  for (const MasterLine& master : facts.masters) {
+    if (master.role != "LEADER" && master.role != "FOLLOWER" && master.role != "OBSERVER")
+      out.push_back(Concat("master ", master.address, " is ", absl::AsciiStrToLower(master.role)));
+  }
+  if (!facts.cluster.has_value()) return out;
+  const ClusterReport& cluster = *facts.cluster;
+  const auto add_if = [&out](bool condition, const auto&... parts) {
+    if (condition) out.push_back(Concat(parts...));
+  };
+  const auto add_faults = [&](uint64_t blocks, std::string_view kind,
+                              std::string_view suffix = "") {
+    add_if(blocks > 0, Counted(blocks, kind), suffix, ": nameraft fsck / names the files");
+  };
+  add_faults(cluster.missingblocks(), "missing block");
+  add_faults(cluster.corruptblocks(), "corrupt block");
+  add_faults(cluster.incompleteblocks(), "block", " closed by a forced recovery");
+  const std::string_view mirror_problem = FieldOfLeader(facts, "mirror_problem");
+  add_if(!mirror_problem.empty(), "the mirror: ", mirror_problem);
+  add_if(cluster.overdueobjects() > 0, "uploads of small files are overdue");
+  add_if(!cluster.disagreement().empty(), cluster.disagreement());
+  for (const auto& server : cluster.dataservers()) AddConcernsOf(server, &out);
+  const bool read_only = MirrorStandingOf(facts.masters) == MirrorStanding::kRecovering;
+  for (const auto& volume : cluster.volumes()) {
+    add_if(volume.role() == ::jfs::jindo::ROLE_GUEST && !read_only, "this cluster is a guest in ",
+           volume.uri());
+  }
+  add_if(FieldOfLeader(facts, "upgrading") == "1",
+         "the upgrade is not finalized: see nameraft upgrade finalize --help");
+  return out;
+}
+
+std::string ShownDetails(const ReportFacts& facts, bool with_mirror) {
+  std::string out;
+  const auto line = [&out](const auto&... parts) { out += Concat(parts..., "\n"); };
+  line("Masters:");
+  for (const MasterLine& master : facts.masters) line("  ", master.address, " ", master.role);
+  if (facts.cluster.has_value()) {
+    const DataTotals totals = AddUp(*facts.cluster);
+    if (!facts.cluster->disagreement().empty())
+      line("  ", WithoutUnprintable(facts.cluster->disagreement()));
+    if (with_mirror && !FieldOfLeader(facts, "mirror").empty())
+      line("Mirror: ", ExplainMirror(facts.masters));
+    line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
+    for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
+    if (!facts.cluster->volumes().empty()) line("Volumes:");
+    const bool read_only = MirrorStandingOf(facts.masters) == MirrorStanding::kRecovering;
+    for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume, read_only);
+    out += ShownFaults(*facts.cluster);
+    line("Blocks Being Written: ", totals.written_blocks);
+    line("Bytes At Risk: ", ShownSize(totals.used), " in ", Counted(totals.open_blocks, "block"),
+         ", on data servers only");
+    out += ShownPendingObjects(*facts.cluster);
+  }
+  if (facts.dead_objects.has_value()) {
+    const DeadObjects& dead = *facts.dead_objects;
+    const std::string why = WhyTheyWait(facts);
+    if (dead.snapshots > 0)
+      line("Snapshots: ", dead.snapshots, ", keeping ", ShownSize(dead.snapshot_bytes));
+    line("Waiting To Be Deleted: ", dead.all ? "" : "more than ", Counted(dead.objects, "object"),
+         ", ", ShownSize(dead.bytes));
+    if (!why.empty()) line("  ", why);
+  }
+  return out;
+}
+
 nlohmann::ordered_json VolumesAsJson(const ClusterReport& cluster) {
   auto out = nlohmann::ordered_json::array();
   for (const auto& volume : cluster.volumes()) {
@@ -226,6 +328,27 @@ Result<ClusterReport> GetClusterReport(rpc::IpcClient* client) {
   return Failure{.message = "the answer to clusterReport cannot be parsed"};
 }
 
+std::optional<DeadObjects> CountDeadObjects(rpc::IpcClient* client) {
+  // Probes call this, so it must not take long.
+  const Micros deadline = net::EventLoop::Now() + 2 * kSecond;
+  DeadObjects out;
+  ::jfs::jindo::CountDeadObjectsRequestProto request;
+  while (true) {
+    const rpc::IpcClient::Result result =
+        client->Call(rpc::kJindoProtocol, "countDeadObjects", request);
+    Dead page;
+    if (!result.ok() || !page.ParseFromString(result.response)) return std::nullopt;
+    out.objects += page.objects();
+    out.bytes += page.bytes();
+    out.oldest = page.oldest();
+    out.snapshots = page.snapshots();
+    out.snapshot_bytes = page.snapshotbytes();
+    out.all = !page.has_next();
+    if (out.all || net::EventLoop::Now() > deadline) return out;
+    request.set_startafter(page.next());
+  }
+}
+
 size_t CountLive(const ClusterReport& report) { return AddUp(report).live; }
 
 std::string WhyNotReady(const ReportFacts& facts) {
@@ -247,7 +370,7 @@ std::string WhyNotReady(const ReportFacts& facts) {
            "in docs/operating/recover.md";
   }
   if (facts.cluster->safemode()) {
-    return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
+    return "the masters are in safe mode and refuse changes. nameraft safemode leave ends it";
   }
   if (FieldOfLeader(facts, "mirror_blocks_writes") == "1") {
     return "writes wait for a mirror that does not advance. See nameraft master status --explain, "
@@ -303,42 +426,36 @@ std::string FormatReport(const ReportFacts& facts) {
     if (FieldOfLeader(facts, "upgrading") == "1")
       line("Upgrade: not finalized, see docs/operating/upgrades.md");
   }
-  line("Masters:");
-  for (const MasterLine& master : facts.masters) line("  ", master.address, " ", master.role);
+  return out + ShownDetails(facts, /*with_mirror=*/true) + ShownReadiness(facts);
+}
+
+std::string FormatStatus(const ReportFacts& facts) {
+  std::string out = ShownReadiness(facts), identity;
   if (facts.cluster.has_value()) {
-    const DataTotals totals = AddUp(*facts.cluster);
-    if (!facts.cluster->disagreement().empty())
-      line("  ", WithoutUnprintable(facts.cluster->disagreement()));
-    if (!FieldOfLeader(facts, "mirror").empty()) line("Mirror: ", ExplainMirror(facts.masters));
-    line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
-    for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
-    if (!facts.cluster->volumes().empty()) line("Volumes:");
-    const bool read_only = MirrorStandingOf(facts.masters) == MirrorStanding::kRecovering;
-    for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume, read_only);
-    out += ShownFaults(*facts.cluster);
-    line("Blocks Being Written: ", totals.written_blocks);
-    line("Bytes At Risk: ", ShownSize(totals.used), " in ", Counted(totals.open_blocks, "block"),
-         ", on data servers only");
-    out += ShownPendingObjects(*facts.cluster);
+    const ClusterReport& cluster = *facts.cluster;
+    // Masters of 0.4.0 do not tell.
+    if (cluster.has_files()) {
+      out += Concat("Files: ", cluster.files(), " in ", Counted(cluster.directories(), "directory"),
+                    "\n", "Stored: ", ShownStored(facts), "\n");
+    }
+    out += Concat("Mirror: ", ExplainMirror(facts.masters), "\n");
+    identity = Concat("Cluster: ", cluster.cluster(),
+                      "\nNamespaces: ", absl::StrJoin(cluster.namespaces(), " "),
+                      "\nVersion: ", cluster.version(), "\n");
   }
-  if (facts.dead_objects.has_value()) {
-    const DeadObjects& dead = *facts.dead_objects;
-    const std::string why = WhyTheyWait(facts);
-    if (dead.snapshots > 0)
-      line("Snapshots: ", dead.snapshots, ", keeping ", ShownSize(dead.snapshot_bytes));
-    line("Waiting To Be Deleted: ", dead.all ? "" : "more than ", Counted(dead.objects, "object"),
-         ", ", ShownSize(dead.bytes));
-    if (!why.empty()) line("  ", why);
-  }
-  const std::string trouble = WhyNotReady(facts);
-  line("Ready: ", trouble.empty() ? "yes" : "no, ", trouble);
-  return out;
+  const std::vector<std::string> concerns = ListConcerns(facts);
+  if (!concerns.empty() || WhyNotReady(facts).empty())
+    out += concerns.empty() ? "Needs Attention: nothing\n" : "Needs Attention:\n";
+  for (const std::string& concern : concerns)
+    out += Concat("  ", WithoutUnprintable(concern), "\n");
+  return Concat(out, "\n", identity, ShownDetails(facts, /*with_mirror=*/false));
 }
 
 std::string FormatReportJson(const ReportFacts& facts) {
   using Json = nlohmann::ordered_json;
   const std::string trouble = WhyNotReady(facts);
   Json out = {{"ready", trouble.empty()}, {"reason", trouble}, {"leader", facts.leader_address}};
+  out["needs_attention"] = ListConcerns(facts);
   out["masters"] = Json::array();
   for (const MasterLine& master : facts.masters) {
     out["masters"].push_back({{"address", master.address}, {"role", master.role}});
@@ -351,6 +468,11 @@ std::string FormatReportJson(const ReportFacts& facts) {
     out["cluster"] = cluster.cluster();
     out["namespaces"] = Json::array();
     for (const std::string& name : cluster.namespaces()) out["namespaces"].push_back(name);
+    if (cluster.has_files()) {
+      out["files"] = cluster.files();
+      out["directories"] = cluster.directories();
+      out["file_bytes"] = cluster.filebytes();
+    }
     out["capacity_bytes"] = totals.capacity;
     out["free_bytes"] = totals.remaining;
     out["bytes_at_risk"] = totals.used;

@@ -30,6 +30,9 @@ struct DeadObjects {
   uint64_t snapshots = 0, snapshot_bytes = 0;  // these bytes die with the snapshots
 };
 
+// Counts for up to two seconds. Returns nothing if the master does not answer.
+std::optional<DeadObjects> CountDeadObjects(rpc::IpcClient* client);
+
 struct ReportFacts {
   std::vector<MasterLine> masters;
   std::string leader_address;  // for clients; empty: no master leads
@@ -44,7 +47,8 @@ struct ReportFacts {
 
 // Returns why clients cannot read and write now, and what to do. Returns an empty text if they can.
 std::string WhyNotReady(const ReportFacts& facts);
-// The first lines are those of JindoFS, because programs read them.
+std::string FormatStatus(const ReportFacts& facts);
+// For `jindo jfs -report`. Its first lines are those of JindoFS, because programs read them.
 std::string FormatReport(const ReportFacts& facts);
 std::string FormatReportJson(const ReportFacts& facts);
 

@@ -132,8 +132,32 @@ TEST(ClusterReport, IsReadyWhileOneDataServerCanUseTheStore) {
   facts.cluster->mutable_dataservers(0)->set_problem("AccessDenied");
   EXPECT_EQ(WhyNotReady(facts),
             "the block store s3://bucket/blocks cannot be written: AccessDenied");
+  facts.cluster->mutable_dataservers(0)->set_problem("s3://bucket/blocks takes no writes: Denied");
+  EXPECT_EQ(WhyNotReady(facts), "the block store s3://bucket/blocks takes no writes: Denied");
   *facts.cluster->add_dataservers() = healthy;
   EXPECT_EQ(WhyNotReady(facts), "");
+}
+
+TEST(ClusterReport, TheStatusBeginsWithWhatAnOperatorAsksFirst) {
+  ReportFacts facts = FineCluster();
+  facts.cluster->set_files(7);
+  facts.cluster->set_directories(2);
+  facts.cluster->set_filebytes(90 << 20);
+  facts.dead_objects = {.objects = 4, .bytes = 2048};
+  EXPECT_THAT(FormatStatus(facts), testing::StartsWith(R"(Ready: yes
+Files: 7 in 2 directories
+Stored: 90.00MB in files, 2.00KB deleted but retained
+Mirror: this cluster has no mirror
+Needs Attention: nothing
+)"));
+  facts.masters.push_back({.role = "UNREACHABLE", .address = "m2:8103"});
+  facts.cluster->set_missingblocks(2);
+  facts.cluster->mutable_dataservers(0)->set_problem("slow disk /d");
+  EXPECT_THAT(FormatStatus(facts), HasSubstr(R"(Needs Attention:
+  master m2:8103 is unreachable
+  2 missing blocks: nameraft fsck / names the files
+  data server worker (10.0.0.1:6101): slow disk /d
+)"));
 }
 
 TEST(ClusterReport, NamesALostQuorum) {

@@ -245,7 +245,7 @@ int ReleaseHolds(const ServiceFlags& flags, bool force) {
   const absl::StatusOr<Service> service = FindService(flags);
   if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   constexpr std::string_view kWarning =
-      "This ends all holds on the data of deleted files.\nExisting backups, running undeletes and "
+      "This ends all holds on the data of deleted files.\nExisting backups, running restores and "
       "the "
       "mirror of a former owner of the store lose that data.";
   if (!force && !Confirm(kCommand, kWarning)) return 1;

@@ -19,7 +19,7 @@ int MetaStatus(const ServiceFlags& flags, const MetaStatusOptions& options);
 
 // Prints the masters, the data servers, and which bytes are where. Returns 0 if clients can read
 // and write, and 1 if they cannot.
-int Report(const ServiceFlags& flags);
+int Report(const ServiceFlags& flags, bool as_jindo);
 
 // Hands leadership to another master. `address` is one of initial-conf, or empty. Returns when
 // another master leads and serves.

@@ -15,29 +15,6 @@ namespace jfs::cli {
 namespace {
 
 constexpr std::string_view kReport = "report";
-// Probes call this command, so it must not take long.
-constexpr Duration kCountingTime = 2 * kSecond;
-
-// Counts the dead objects, page after page. Returns nothing if the leader does not answer.
-std::optional<DeadObjects> CountDeadObjects(const ServiceFlags& flags,
-                                            const net::HostPort& leader) {
-  const Micros deadline = net::EventLoop::Now() + kCountingTime;
-  DeadObjects out;
-  ::jfs::jindo::CountDeadObjectsRequestProto request;
-  while (true) {
-    const auto page = AskOne<::jfs::jindo::CountDeadObjectsResponseProto>(
-        flags, leader, "countDeadObjects", request, kAskTimeout);
-    if (!page.response.has_value()) return std::nullopt;
-    out.objects += page.response->objects();
-    out.bytes += page.response->bytes();
-    out.oldest = page.response->oldest();
-    out.snapshots = page.response->snapshots();
-    out.snapshot_bytes = page.response->snapshotbytes();
-    out.all = !page.response->has_next();
-    if (out.all || net::EventLoop::Now() > deadline) return out;
-    request.set_startafter(page.response->next());
-  }
-}
 
 // Returns why no data server can be reached from here, as in ReportFacts.
 std::string TryDataServers(const ClusterReport& cluster) {
@@ -57,7 +34,7 @@ std::string TryDataServers(const ClusterReport& cluster) {
 
 }  // namespace
 
-int Report(const ServiceFlags& flags) {
+int Report(const ServiceFlags& flags, bool as_jindo) {
   const absl::StatusOr<Service> service = FindService(flags);
   if (!service.ok()) return Fail(kReport, service.status(), kUsageError);
   const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
@@ -71,11 +48,14 @@ int Report(const ServiceFlags& flags) {
     facts.cluster = std::move(cluster.response);
     facts.trouble = std::move(cluster.trouble);
     if (facts.cluster.has_value()) {
-      facts.dead_objects = CountDeadObjects(flags, address);
+      rpc::IpcClient client(OptionsForAsking(flags, address, kAskTimeout));
+      facts.dead_objects = CountDeadObjects(&client);
       facts.unreachable = TryDataServers(*facts.cluster);
     }
   }
-  std::cout << (flags.json ? FormatReportJson(facts) : FormatReport(facts));
+  std::cout << (flags.json ? FormatReportJson(facts)
+                : as_jindo ? FormatReport(facts)
+                           : FormatStatus(facts));
   return WhyNotReady(facts).empty() ? 0 : 1;
 }
 

@@ -14,13 +14,18 @@ Invocation DeclareLocal(CLI::App* app, ServiceFlags*) {
                   "start, status, stop, or init, which only writes the configuration")
       ->check(CLI::IsMember({"init", "start", "status", "stop"}))
       ->capture_default_str();
-  app->add_option("--dir", options->directory,
-                  "Configuration, data and logs; default: JFS_CLUSTER_DIR, else ~/nameraft-cluster")
-      ->envname("JFS_CLUSTER_DIR");
+  app->add_option(
+      "--dir", options->directory,
+      "Configuration, data and logs; default: JFS_CLUSTER_DIR, else ~/nameraft-cluster");
   app->add_option("--port", options->port,
                   "The first of the 54 ports that a new cluster may use; default: 8101")
       ->check(CLI::Range(1024, 65482));
   return [=] { return RunLocalCluster(*options); };
+}
+
+Invocation DeclareReport(bool as_jindo, CLI::App* app, ServiceFlags* flags) {
+  OfferJson(app, flags);
+  return [=] { return Report(*flags, as_jindo); };
 }
 
 int RunServer(ServerKind kind, const ServiceFlags&, Words arguments) {
@@ -42,14 +47,15 @@ std::vector<Subcommand> ClusterCommands() {
       {.name = "data run",
        .help = "Runs a data server in the foreground.",
        .forward = std::bind_front(RunServer, ServerKind::kData)},
-      {"status", "jfs -report", "--conf cluster.cfg",
-       "Reports whether clients can read and write.\n"
-       "Lists masters, data servers, blocks that are not stored yet, and pending garbage.\n"
+      {"status", "", "--conf cluster.cfg",
+       "Reports whether clients can read and write, and what needs attention.\n"
+       "Also shows files, stored bytes, the mirror's lag, and all servers.\n"
        "Exit code 0: ready. 1: not ready, with the reason.",
-       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
-         OfferJson(app, flags);
-         return [=] { return Report(*flags); };
-       }},
+       std::bind_front(DeclareReport, /*as_jindo=*/false)},
+      {"", "jfs -report", "--conf cluster.cfg",
+       "Prints the facts of nameraft status in JindoFS's layout.\n"
+       "Exit code 0: ready. 1: not ready, with the reason.",
+       std::bind_front(DeclareReport, /*as_jindo=*/true)},
       {"drain", "", "worker-7",
        "Takes a data server out of service, and waits until it is safe to stop.\n"
        "Its writers move to other servers, and its open blocks to the store. The drain goes on if "

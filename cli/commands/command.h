@@ -60,6 +60,7 @@ Invocation DefineConfirmed(CLI::App* app, ServiceFlags* flags) {
 // The groups of --help.
 std::vector<Subcommand> ClusterCommands();
 std::vector<Subcommand> FileCommands();
+std::vector<Subcommand> AdminCommands();
 std::vector<Subcommand> SnapshotCommands();
 std::vector<Subcommand> MigrationCommands();
 std::vector<Subcommand> RecoveryCommands();

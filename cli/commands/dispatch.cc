@@ -13,6 +13,7 @@
 #include "cli/commands/command.h"
 #include "cli/common/complain.h"
 #include "cli/common/print_json.h"
+#include "cli/launch/local_command.h"
 #include "core/base/concat.h"
 #include "os/version.h"
 #include "server/daemon/help.h"
@@ -24,6 +25,7 @@ namespace {
 constexpr std::pair<const char*, std::vector<Subcommand> (*)()> kCommandGroups[] = {
     {"Cluster", ClusterCommands},
     {"Files", FileCommands},
+    {"Administration", AdminCommands},
     {"Snapshots and events", SnapshotCommands},
     {"Migration from HDFS", MigrationCommands},
     {"Recovery", RecoveryCommands},
@@ -31,13 +33,13 @@ constexpr std::pair<const char*, std::vector<Subcommand> (*)()> kCommandGroups[]
     {"Mirror and block store", StoreCommands}};
 
 constexpr char kHelpEnding[] = R"(
-Each command has --help. It finds the cluster in the file of --conf or NAMERAFT_CONF.
+Each command has --help. It finds the cluster in the file of --conf or NAMERAFT_CONF,
+or else uses that of nameraft local.
 
 Examples:
   nameraft local start
-  export NAMERAFT_CONF=~/nameraft-cluster/conf/client.cfg
   nameraft fs -put README.md /
-  nameraft clone --at '10 minutes ago'
+  nameraft restore /README.md --at '10 minutes ago'
   nameraft recover --from mirror --dry-run
   source <(nameraft completion)    # for Bash
 )";
@@ -144,6 +146,8 @@ ServiceFlags FlagsOfEnvironment() {
   if (const char* const masters = std::getenv("JINDO_MASTERS")) flags.environment = masters;
   if (const char* const file = std::getenv(daemon::kConfVariable); file != nullptr && *file != '\0')
     flags.client_conf = flags.home_conf = file;
+  else if (std::getenv("NAMERAFT_MASTERS") == nullptr)
+    flags.local_conf = DefaultLocalDirectory() + "/conf/client.cfg";
   return flags;
 }
 

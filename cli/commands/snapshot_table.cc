@@ -6,6 +6,7 @@
 #include "cli/changes/snapshot_commands.h"
 #include "cli/changes/watch_command.h"
 #include "cli/commands/command.h"
+#include "cli/commands/path_command.h"
 #include "cli/common/complain.h"
 #include "core/base/concat.h"
 #include "server/daemon/units.h"
@@ -14,31 +15,12 @@ namespace jfs::cli {
 namespace {
 
 using client::FileSystem;
-using PathAction = std::function<Result<void>(FileSystem* fs, const std::string& path)>;
-
-int RunAtPath(const ServiceFlags& flags, const std::string& path, const PathAction& action) {
-  const absl::StatusOr<ServedPath> target = FindServedPath(flags, path);
-  if (!target.ok()) return Fail("snapshot", target.status(), kUsageError);
-  rpc::IpcClient client(ClientOptions(flags, target->masters));
-  client::IpcChannel channel(&client);
-  FileSystem fs(&channel);
-  const Result<void> result = action(&fs, target->path);
-  return result.ok() ? 0 : Fail("snapshot", result.failure().message);
-}
 
 std::shared_ptr<std::string> DeclareWord(CLI::App* app, const char* name, const char* help,
                                          bool required = true) {
   auto word = Keep<std::string>();
   app->add_option(name, *word, help)->required(required);
   return word;
-}
-
-// Declares the first argument. Returns a function that makes the invocation of an action on it.
-auto DeclarePath(CLI::App* app, ServiceFlags* flags, const char* name = "DIR") {
-  auto path = DeclareWord(app, name, "/path, or jfs://namespace/path");
-  return [=](const PathAction& action) -> Invocation {
-    return [=] { return RunAtPath(*flags, *path, action); };
-  };
 }
 
 Invocation DeclareAllow(bool allow, CLI::App* app, ServiceFlags* flags) {

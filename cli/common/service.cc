@@ -13,6 +13,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 
+#include "cli/common/complain.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/net/comma_list.h"
@@ -99,6 +100,13 @@ struct ConfigFile {
   std::string name, content;  // both empty: there is none
 };
 
+constexpr char kPackagedMasterFile[] = "/etc/jfs/namespace.cfg";
+
+// A machine with a real master never falls back on a trial cluster.
+bool UsesLocalCluster(const ServiceFlags& flags) {
+  return access(flags.local_conf.c_str(), F_OK) == 0 && access(kPackagedMasterFile, F_OK) != 0;
+}
+
 // If the user names the masters, the working directory is ignored.
 absl::StatusOr<ConfigFile> FindConfigFile(const ServiceFlags& flags) {
   if (!flags.conf.empty()) {
@@ -116,8 +124,11 @@ absl::StatusOr<ConfigFile> FindConfigFile(const ServiceFlags& flags) {
   JFS_RETURN_IF_ERROR(daemon::CheckOwnerOfFoundFile(flags.home_conf));
   const absl::StatusOr<std::string> at_home = daemon::ReadConfigFile(flags.home_conf);
   if (at_home.ok()) return ConfigFile{flags.home_conf, *at_home};
-  if (absl::IsNotFound(at_home.status())) return ConfigFile{};
-  return at_home.status();
+  if (!absl::IsNotFound(at_home.status())) return at_home.status();
+  if (!UsesLocalCluster(flags)) return ConfigFile{};
+  JFS_RETURN_IF_ERROR(daemon::CheckOwnerOfFoundFile(flags.local_conf));
+  JFS_ASSIGN_OR_RETURN(std::string local, daemon::ReadConfigFile(flags.local_conf));
+  return ConfigFile{flags.local_conf, std::move(local)};
 }
 
 struct AuthSettings {
@@ -172,6 +183,14 @@ std::shared_ptr<net::MasterList> SharedListOf(const std::vector<net::HostPort>& 
   return list;
 }
 
+// Once for a process: it may have many calls, and the reason varies with the master that was asked.
+void ReportDelay(const absl::Status& why) {
+  static std::once_flag once;
+  std::call_once(once, [&] {
+    Complain("nameraft", Concat("retrying, nameraft status may say more: ", MessageOf(why)));
+  });
+}
+
 }  // namespace
 
 absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
@@ -191,13 +210,14 @@ absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
 }
 
 std::string MasterFileOf(const ServiceFlags& flags) {
-  constexpr char kPackaged[] = "/etc/jfs/namespace.cfg";
   if (!flags.conf.empty()) return flags.conf;
   const bool unnamed = flags.home_conf == ServiceFlags().home_conf && flags.masters.empty() &&
                        flags.environment.empty();
-  return unnamed && access(flags.home_conf.c_str(), F_OK) != 0 && access(kPackaged, F_OK) == 0
-             ? kPackaged
-             : flags.home_conf;
+  if (!unnamed || access(flags.home_conf.c_str(), F_OK) == 0) return flags.home_conf;
+  if (access(kPackagedMasterFile, F_OK) == 0) return kPackagedMasterFile;
+  // The mirror must be that of the cluster which FindService chooses.
+  const bool local = FindConfigFile(flags).value_or(ConfigFile()).name == flags.local_conf;
+  return local && !flags.local_conf.empty() ? flags.local_conf : flags.home_conf;
 }
 
 absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
@@ -219,14 +239,14 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ParseMasterSettings("", ""));
   if (settings.contains("jfs.namespace.server.rpc-address")) return FromConfiguration("", "");
   return absl::InvalidArgumentError(
-      Concat("no masters are known: give --masters host:port,host:port,… or --conf FILE, set "
-             "NAMERAFT_CONF or JINDO_MASTERS, or list them in ",
-             flags.client_conf, " or ", flags.home_conf));
+      "no masters are known: name the cluster's configuration file with --conf or NAMERAFT_CONF");
 }
 
 absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, const Target& target) {
   if (target.master.has_value()) return std::vector<net::HostPort>{*target.master};
   const std::string& name = target.namespace_name;
+  if (!name.empty() && target.hdfs && service.namespaces.empty())
+    return absl::NotFoundError(NotOurNameservice(name));
   if (name.empty() || service.namespaces.empty()) return service.masters;
   if (std::find(service.namespaces.begin(), service.namespaces.end(), name) ==
       service.namespaces.end()) {
@@ -259,6 +279,7 @@ rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
                               .backoff_max = 200 * kMillisecond,
                               .give_up_after = flags.timeout_seconds * kSecond};
   out.masters = SharedListOf(out.addresses);
+  out.on_delay = ReportDelay;
   const absl::StatusOr<AuthSettings> auth = ReadAuthSettings(flags);
   out.usable = auth.status();
   if (!auth.ok()) return out;

@@ -28,7 +28,8 @@ struct ServiceFlags {
   uint64_t timeout_seconds = 60;                 // a call without an answer fails after this time
   // Comes before `home_conf`, if it has a setting. It has no secrets, so all users can read it.
   std::string client_conf = "/etc/jfs/client.cfg";
-  bool json = false;  // --json, of the commands that report
+  std::string local_conf = {};  // of `nameraft local`; the last resort, if it exists
+  bool json = false;            // --json, of the commands that report
 };
 
 struct Service {

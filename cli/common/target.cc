@@ -10,7 +10,7 @@ namespace jfs::cli {
 absl::StatusOr<Target> ParseTarget(std::string_view text, std::string_view user) {
   const Result<HadoopPath> parsed = HadoopPath::Parse(text);
   if (!parsed.ok()) return absl::InvalidArgumentError(parsed.failure().message);
-  if (!parsed->scheme.empty() && parsed->scheme != "jfs") {
+  if (!parsed->scheme.empty() && parsed->scheme != "jfs" && parsed->scheme != "hdfs") {
     return absl::InvalidArgumentError(Concat("No FileSystem for scheme \"", parsed->scheme, "\""));
   }
   HadoopPath home;
@@ -19,7 +19,7 @@ absl::StatusOr<Target> ParseTarget(std::string_view text, std::string_view user)
   if (const Result<void> result = CheckName(path); !result.ok()) {
     return absl::InvalidArgumentError(result.failure().message);
   }
-  Target out{.path = path.path, .shown = std::string(text)};
+  Target out{.path = path.path, .shown = std::string(text), .hdfs = parsed->scheme == "hdfs"};
   if (const std::string authority = path.authority.value_or("");
       authority.find(':') != std::string::npos) {
     JFS_ASSIGN_OR_RETURN(out.master, net::ParseHostPort(authority));
@@ -27,6 +27,11 @@ absl::StatusOr<Target> ParseTarget(std::string_view text, std::string_view user)
     out.namespace_name = authority;
   }
   return out;
+}
+
+std::string NotOurNameservice(std::string_view name) {
+  return Concat("hdfs://", name,
+                " may be another cluster: give --conf with a file that has name=", name);
 }
 
 std::string ChildOf(std::string_view directory, std::string_view name) {

@@ -46,8 +46,9 @@ TEST(Target, HostAndPortNameAMaster) {
 }
 
 TEST(Target, RefusesOtherSchemesAndNothing) {
-  EXPECT_EQ(ParseTarget("hdfs://test/x", "a").status().message(),
-            "No FileSystem for scheme \"hdfs\"");
+  EXPECT_EQ(ParseTarget("s3a://test/x", "a").status().message(),
+            "No FileSystem for scheme \"s3a\"");
+  EXPECT_EQ(ParseTarget("hdfs://test/x", "a").value().namespace_name, "test");
   EXPECT_FALSE(ParseTarget("", "a").ok());
   EXPECT_FALSE(ParseTarget("jfs://host:port/", "a").ok());
   EXPECT_FALSE(ParseTarget("/../../x", "a").ok()) << "above the root";

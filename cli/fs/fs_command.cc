@@ -156,6 +156,7 @@ class Connections {
   explicit Connections(const Options* options)
       : options_(options), service_(FindService(options->flags)) {}
 
+  std::vector<std::string> Namespaces() const { return service_.value_or(Service()).namespaces; }
   // The authority for paths without a scheme.
   std::string DefaultAuthority() const {
     if (!service_.ok() || service_->namespaces.empty()) return "test";
@@ -277,6 +278,7 @@ int RunFs(ServiceFlags flags, const std::string& more_usage, std::vector<std::st
     }
     session.root.authority = root->authority;
   }
+  session.namespaces = connections.Namespaces();
   session.settings = options.settings;
   session.out = &std::cout;
   session.err = &std::cerr;

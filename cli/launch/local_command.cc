@@ -106,8 +106,8 @@ class LocalCluster {
     const auto write = [&](const std::string& name, const std::string& own) {
       JFS_RETURN_IF_ERROR(os::MakeDirectory(os::JoinPath(directory_, name)));
       return os::ReplaceFile(conf, name + ".cfg",
-                             Concat(shared, "dir=", directory_, "/", name,
-                                    "\nbind-host=", kLoopback, "\n", own, "\n"));
+                             Concat(shared, "dir=", directory_, "/", name, "\nbind-host=",
+                                    kLoopback, "\ndfs.webhdfs.enabled=true\n", own, "\n"));
     };
     MasterListing listing;
     listing.set_namespace_("test");
@@ -156,10 +156,15 @@ class LocalCluster {
                                                 ". The servers keep running, and log to ",
                                                 directory_, "/log"));
     }
-    std::cout << "The cluster is ready. Try:\n  export NAMERAFT_CONF='" << flags_.conf
-              << "'\n  nameraft status\n  nameraft fs -ls /\n  hadoop --config '" << directory_
-              << "/conf/hadoop' fs -ls /\n  http://" << service.masters[0].host << ':'
-              << service.masters[0].port + 3 << "/status\n";
+    std::error_code ignored;
+    const bool is_default =
+        std::filesystem::equivalent(directory_, DefaultLocalDirectory(), ignored);
+    const std::string web =
+        Concat("http://", service.masters[0].host, ":", service.masters[0].port + 3);
+    std::cout << "The cluster is ready. Try:\n";
+    if (!is_default) std::cout << "  export NAMERAFT_CONF='" << flags_.conf << "'\n";
+    std::cout << "  nameraft status\n  nameraft fs -ls /\n  hadoop --config '" << directory_
+              << "/conf/hadoop' fs -ls /\n  " << web << "/status\n  " << web << "/browse\n";
     return absl::OkStatus();
   }
 
@@ -193,12 +198,17 @@ class LocalCluster {
 
 }  // namespace
 
+std::string DefaultLocalDirectory() {
+  if (const char* const chosen = std::getenv("JFS_CLUSTER_DIR");
+      chosen != nullptr && *chosen != '\0')
+    return chosen;
+  const char* const home = std::getenv("HOME");
+  return Concat(home == nullptr ? "." : home, "/nameraft-cluster");
+}
+
 int RunLocalCluster(const LocalOptions& options) {
-  std::filesystem::path directory = options.directory;
-  if (directory.empty()) {
-    const char* const home = std::getenv("HOME");
-    directory = Concat(home == nullptr ? "." : home, "/nameraft-cluster");
-  }
+  std::filesystem::path directory =
+      options.directory.empty() ? DefaultLocalDirectory() : options.directory;
   std::error_code error;
   directory = std::filesystem::weakly_canonical(std::filesystem::absolute(directory), error);
   if (error) return Fail("local", "--dir: " + error.message());

@@ -14,6 +14,9 @@ struct LocalOptions {
 // Manages three masters and a data server on the loopback interface. Returns the exit code.
 int RunLocalCluster(const LocalOptions& options);
 
+// Returns where the cluster is without --dir.
+std::string DefaultLocalDirectory();
+
 }  // namespace jfs::cli
 
 #endif  // CLI_LAUNCH_LOCAL_COMMAND_H_

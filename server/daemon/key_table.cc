@@ -101,6 +101,7 @@ std::string KeyTable::Nearest(std::string_view key) const {
   if (other_server != nullptr)
     known.insert(known.end(), other_server->keys.begin(), other_server->keys.end());
   for (const KeyInfo& info : known) {
+    if (info.name == Concat("store.", key)) return std::string(info.name);
     const size_t distance = EditDistance(key, info.name);
     if (distance < best_distance) {
       best_distance = distance;

@@ -40,9 +40,11 @@ std::string DescribeCurlError(CURLcode code, const char* detail) {
     case CURLE_SSL_CONNECT_ERROR:
       return text + ". Check whether the endpoint speaks TLS on this port";
     case CURLE_PEER_FAILED_VERIFICATION:
-      return text + ". The certificate must name the host; for a private CA, set ca-file";
+      return text +
+             ". The certificate must name the host; for a private CA, set store.ca-file, or the "
+             "ca-file key of this service";
     case CURLE_SSL_CACERT_BADFILE:
-      return text + ". Check that ca-file is a readable PEM file";
+      return text + ". Check that the key ending in ca-file names a readable PEM file";
     default:
       return text;
   }

@@ -107,7 +107,7 @@ def test_two_namespaces_behind_tls_and_a_proxy(check, programs, work, cluster):
     with object_stores.minio(work / "near") as near, object_stores.minio(work / "far", tls=True) as far, relay(far.port, heads=heads) as proxy:
         route = {"endpoint": "https://store.invalid", "proxy": proxy.replace("://", "://user:hush@")}
         result = check_store(programs, work, far.settings("far", **route))
-        check.that("an unknown CA is refused", not result.ok and "set ca-file" in result.out and "hush" not in result.text, result)
+        check.that("an unknown CA is refused", not result.ok and "set store.ca-file" in result.out and "hush" not in result.text, result)
         settings = [*near.settings("near"), *far.settings("far", "other", **route, ca_file=certs / "public.crt")]
         cluster.start("jfs.namespaces=test,other", f"jfs.namespaces.other.rpc.port={free_port()}",
                       masters=1, data_servers=1, data_settings=["jfs.namespaces=test,other", *settings])

@@ -92,7 +92,7 @@ class Release:
         self.upgrade(f"masters.replicas={masters},data.replicas={data}")
         if self.nameraft("master list").count(" voter") != masters:
             raise Failure(f"there should be {masters} voters")
-        expect(self.nameraft("status"), f"Live Nodes: {data}")
+        expect(self.nameraft("status"), f"Data Servers: {data} live")
 
     def evict(self, first, second):
         """Does what `kubectl drain` does to a pod."""

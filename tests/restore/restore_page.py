@@ -123,7 +123,7 @@ def check_hold(machines):
         raise SystemExit("the tree cannot be deleted")
     try:
         wait_until("the backup does not hold its objects", [], TIMEOUT,
-                   lambda: b"a backup or a running undelete holds" in machines.jindo("jfs", "-report").stdout or None, 0.2)
+                   lambda: b"a backup or a running restore holds" in machines.jindo("jfs", "-report").stdout or None, 0.2)
     except TooLate:
         print(machines.jindo("jfs", "-report").stdout.decode())
         raise

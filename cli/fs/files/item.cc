@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/common/local_disk.h"
+#include "cli/common/target.h"
 #include "cli/fs/text/command_arguments.h"
 #include "cli/fs/text/glob.h"
 #include "core/base/concat.h"
@@ -27,23 +28,35 @@ HadoopPath HomeFor(const Session& session, const HadoopPath& path) {
   return path.scheme == kLocalScheme ? LocalDirectory() : session.Home();
 }
 
+HadoopPath Qualify(const Session& session, const HadoopPath& path) {
+  HadoopPath out = path.QualifiedBy(HomeFor(session, path));
+  // Both name the same file, which a copy must not take for another one.
+  if (out.scheme == "hdfs") out.scheme = session.root.scheme;
+  return out;
+}
+
 // Returns the file system of a path. `path` has the form that was typed.
 Result<client::FileSystem*> FileSystemOf(const Session& session, const HadoopPath& path) {
   // "//x/y" has no scheme. Java prints that as "null".
   if (path.scheme.empty() && path.authority.has_value()) return NoFileSystem("null");
   if (path.scheme == kLocalScheme) return LocalDisk();
   const HadoopPath qualified = path.QualifiedBy(session.root);
-  if (qualified.scheme != session.root.scheme) {
+  const std::string authority = qualified.authority.value_or("");
+  if (qualified.scheme == "hdfs") {
+    const bool is_name = !authority.empty() && authority.find(':') == std::string::npos;
+    if (is_name && std::ranges::count(session.namespaces, authority) == 0)
+      return IoFailure(NotOurNameservice(authority));
+  } else if (qualified.scheme != session.root.scheme) {
     return NoFileSystem(qualified.scheme);
   }
-  return session.connect(qualified.authority.value_or(""));
+  return session.connect(authority);
 }
 
 // Returns the item for a typed path, without checking whether it exists.
 Result<Item> ItemOf(const Session& session, std::string text) {
   JFS_ASSIGN_OR_FAIL(const HadoopPath path, HadoopPath::Parse(text));
   Item out;
-  out.path = path.QualifiedBy(HomeFor(session, path));
+  out.path = Qualify(session, path);
   out.shown = std::move(text);
   JFS_ASSIGN_OR_FAIL(out.fs, FileSystemOf(session, path));
   return out;
@@ -216,7 +229,7 @@ Result<std::vector<Item>> ExpandArgument(const Session& session, const std::stri
   for (const std::string& alternative : alternatives) {
     HadoopPath one = pattern;
     one.path = NormalizePath(alternative);
-    JFS_RETURN_IF_FAILED(Follow(fs, one.QualifiedBy(home), &saw_wildcard, &found));
+    JFS_RETURN_IF_FAILED(Follow(fs, Qualify(session, one), &saw_wildcard, &found));
   }
   if (found.empty()) {
     if (saw_wildcard || alternatives.size() > 1) return std::vector<Item>();

@@ -8,6 +8,7 @@
 #include <memory>
 #include <ostream>
 #include <string>
+#include <vector>
 
 #include "cli/common/hadoop_path.h"
 #include "cli/common/unfinished_files.h"
@@ -21,6 +22,7 @@ namespace jfs::cli {
 struct Session {
   std::string user;
   HadoopPath root;  // the file system of paths without a scheme: jfs://NAMESPACE/
+  std::vector<std::string> namespaces;  // of the configuration, if there is one
   // Hadoop's keys, as given with -D.
   std::map<std::string, std::string> settings;
   std::ostream* out = nullptr;

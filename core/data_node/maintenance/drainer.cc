@@ -24,7 +24,7 @@ constexpr Duration kPollsToBeHeard = 3;
 // A writer waits 30 s for a server on its own host, and then returns to the rest of its pipeline.
 constexpr Duration kPollsToReturn = 35;
 
-constexpr char kLeaseAdvice[] = ": run hdfs debug recoverLease, or wait for the lease to expire";
+constexpr char kLeaseAdvice[] = ": run nameraft lease recover, or wait for the lease to expire";
 
 absl::Status NotExamined() { return absl::UnavailableError("its replicas are being examined"); }
 

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <vector>
 
+#include "absl/time/time.h"
+
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/mirror/bucket/layout.h"
@@ -66,7 +68,12 @@ absl::Status TargetSearch::Narrow(absl::StatusOr<Fence> slot, WallMillis stored)
     JFS_RETURN_IF_ERROR(broken_);
     return absl::OutOfRangeError(Concat(
         "the mirror does not retain that moment. Its oldest position is ",
-        PositionText(newest_.slot.floor.position), ", whose time 'nameraft recover' prints"));
+        PositionText(newest_.slot.floor.position), ", at ",
+        // Rounded up, so that this text is a moment that it retains.
+        absl::FormatTime("%Y-%m-%dT%H:%M:%SZ",
+                         absl::FromUnixSeconds(
+                             static_cast<int64_t>((newest_.slot.floor.changed.value + 999) / 1000)),
+                         absl::UTCTimeZone())));
   }
   probe_ = low_->revision + (high_ - low_->revision) / 2;
   return absl::OkStatus();

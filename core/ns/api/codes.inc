@@ -314,7 +314,7 @@ JFS_NS_CODE(kSlashInSnapshotName, 195, kIllegalArgument, "Snapshot name cannot c
 JFS_NS_CODE(kUnfitSchedule, 196, kIllegalArgument,
             "A schedule must keep at least one snapshot, and fewer than {0}")
 JFS_NS_CODE(kNotFinalized, 197, kUnsupportedOperation,
-            "{0} needs a finalized upgrade: run 'hdfs dfsadmin -finalizeUpgrade'")
+            "{0} needs a finalized upgrade: run 'nameraft upgrade finalize'")
 JFS_NS_CODE(kTreeTooDeep, 198, kIoException, "The tree at {0} could become more than {1} levels deep")
 // Encryption zones. The leader acts on kKeyNeeded, which is not remembered.
 JFS_NS_CODE(kKeyNeeded, 199, kIoException,

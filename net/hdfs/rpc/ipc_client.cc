@@ -315,6 +315,10 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
     }
   }
   if (calls_.empty()) return;
+  if (const Pending& oldest = calls_.begin()->second; options_.on_delay != nullptr &&
+                                                      !oldest.sent && !last_error_.ok() &&
+                                                      now - oldest.submitted > 5 * kSecond)
+    options_.on_delay(last_error_);
   if (state_ == State::kIdle && selector_.not_before() <= now) BeginConnect(now);
   if (state_ == State::kConnecting && now - connect_started_ > options_.connect_timeout) {
     FailOver(absl::DeadlineExceededError("no connection in time"));

@@ -61,6 +61,8 @@ class IpcClient {
     bool pinned = false;
     Duration ping_interval = kSecond;  // see LivenessCheck
     Duration retry_timeout = 0;        // see net::MasterSelector
+    // Gets the last error, again and again, while a call has been failing for five seconds.
+    void (*on_delay)(const absl::Status&) = nullptr;
   };
 
   struct Result {

@@ -218,7 +218,13 @@ void AdminService::ClusterReport(RpcCall& call) {
   out.set_corruptblocks(local.corrupt_blocks);
   out.set_incompleteblocks(local.incomplete_blocks);
   if (const ns::Namespace* state = node_->state(); state != nullptr) {
-    for (const auto& info : state->namespaces()) out.add_namespaces(info.name);
+    for (const auto& info : state->namespaces()) {
+      out.add_namespaces(info.name);
+      const ns::Namespace::Totals totals = state->totals(info.id);
+      out.set_files(out.files() + totals.files);
+      out.set_directories(out.directories() + totals.directories);
+      out.set_filebytes(out.filebytes() + totals.bytes);
+    }
     out.set_pendingobjects(state->pending_objects().all().size());
     out.set_pendingobjectbytes(state->pending_objects().bytes());
     out.set_overdueobjects(facts_->block_manager.pending_budget().overdue().size());

@@ -99,7 +99,7 @@ void ExcludeDataServer(Installation* in) {
       // It names a file whose lease the operator is to recover. No writer is left, but a half-open
       // connection outlasts the run: see the rack's packet timeout.
       if (const size_t path = self->obstacle.find("/.reserved/");
-          self->obstacle.find("recoverLease") != std::string::npos ||
+          self->obstacle.find("lease recover") != std::string::npos ||
           self->obstacle.find("pipeline") != std::string::npos) {
         (void)in->cluster->Do(ns::RecoverLease{
             self->obstacle.substr(path, self->obstacle.find(':', path) - path), "operator"});

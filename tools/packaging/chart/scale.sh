@@ -28,7 +28,7 @@ if [[ -n $old ]] && ! grep -q raft.join= "/etc/jfs/$release-master-0.cfg"; then
 fi
 # 3: drained, but its claim has files for the operator.
 drain() { nameraft drain "$1" || (($? == 3)); }
-report=$(nameraft status) || [[ $report == *'Live Nodes'* ]]
+report=$(nameraft status) || [[ $report == *'Data Servers:'* ]]
 while read -r host address state _; do
   if [[ ! $host =~ ^$release-data-([0-9]+)\. ]] || ((BASH_REMATCH[1] < data_servers)); then continue; fi
   if [[ $state == dead ]]; then echo "$host is down: keep its claim, unless it was drained."; else retry drain "$address"; fi
