@@ -222,3 +222,23 @@ def kdc(request, work, monkeypatch):
         user = principal.partition("/")[0]
         run("kinit", "-kt", realm.directory / f"{user}.keytab", principal, env=realm.ticket(user)).must()
     return realm
+
+
+@pytest.fixture
+def nameraft(work, programs, monkeypatch):
+    (work / "nameraft").symlink_to(programs / "jindo")
+    monkeypatch.setenv("PATH", f"{work}:{os.environ['PATH']}")
+    return lambda *words, **options: run("nameraft", *words, **options)
+
+
+@pytest.fixture
+def home(nameraft, work, port, monkeypatch):
+    """The directory of a running local cluster. Commands have the configuration of master 2."""
+    monkeypatch.setenv("JFS_CLUSTER_DIR", str(work / "local"))
+    monkeypatch.setenv("NAMERAFT_CONF", str(work / "local/conf/master-2.cfg"))
+    monkeypatch.setenv("NAMERAFT_NAMESPACE_MIRROR_SEAL_AFTER_MS", "1s")
+    try:
+        nameraft("local", "start", "--port", port).must()
+        yield work / "local"
+    finally:
+        nameraft("local", "stop")

@@ -5,6 +5,7 @@ import fcntl
 import functools
 import getpass
 import hashlib
+import json
 import os
 import re
 import signal
@@ -92,6 +93,11 @@ def finalize_upgrade(dfsadmin):
         return None if not result.ok and "may not have heard" in result.text else result
 
     return wait_for("the leader to hear from the data servers", attempt, 60)
+
+
+def mirrored_position(nameraft):
+    wait_for("the mirror", lambda: "_synced=1" in nameraft("master", "status").out)
+    return json.loads(nameraft("recover", "--json").must())["sources"][0]["position"]
 
 
 @contextlib.contextmanager

@@ -425,6 +425,10 @@ if $full; then
 fi
 
 printf '\nquickstart: all checks passed, in %d s after the build\n' $((SECONDS - built)) | show
+if [[ -z $bin ]] && ! $quick && ! $keep && install -D -t bin "$work"/bin/{namespaced,storaged,jindo}; then
+  ln -sf jindo bin/nameraft
+  echo "For a cluster of your own: export PATH=$PWD/bin:\$PATH; nameraft local start" | show
+fi
 if $keep; then
   show <<TEXT
 The cluster is left running in $work:

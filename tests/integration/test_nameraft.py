@@ -12,32 +12,7 @@ import signal
 import subprocess
 
 import pytest
-from harness import random_file, run, spawn, wait_for
-
-
-@pytest.fixture
-def nameraft(work, programs, monkeypatch):
-    (work / "nameraft").symlink_to(programs / "jindo")
-    monkeypatch.setenv("PATH", f"{work}:{os.environ['PATH']}")
-    return lambda *words, **options: run("nameraft", *words, **options)
-
-
-@pytest.fixture
-def home(nameraft, work, port, monkeypatch):
-    """The directory of a running local cluster. Commands have the configuration of master 2."""
-    monkeypatch.setenv("JFS_CLUSTER_DIR", str(work / "local"))
-    monkeypatch.setenv("NAMERAFT_CONF", str(work / "local/conf/master-2.cfg"))
-    monkeypatch.setenv("NAMERAFT_NAMESPACE_MIRROR_SEAL_AFTER_MS", "1s")
-    try:
-        nameraft("local", "start", "--port", port).must()
-        yield work / "local"
-    finally:
-        nameraft("local", "stop")
-
-
-def mirrored_position(nameraft):
-    wait_for("the mirror", lambda: "_synced=1" in nameraft("master", "status").out)
-    return json.loads(nameraft("recover", "--json").must())["sources"][0]["position"]
+from harness import mirrored_position, random_file, run, spawn, wait_for
 
 
 @contextlib.contextmanager
