@@ -16,14 +16,16 @@ void DeclareInquiry(CLI::App* app, InquiryOptions* options) {
       ->capture_default_str();
 }
 
-// An unset variable of a script must not select the latest moment.
+// An unset variable of a script must not select a default.
+std::string RefuseEmpty(const std::string& text) { return text.empty() ? "is empty" : ""; }
+
 void DeclareMoment(CLI::App* app, std::string* at, std::string_view by_default = "the latest") {
   app->add_option(
          "--at", *at,
          Concat("A position such as 1:96412, or a time such as '2026-03-01 14:30' or '10 minutes "
                 "ago'; default: ",
                 by_default))
-      ->check([](const std::string& text) { return std::string(text.empty() ? "is empty" : ""); });
+      ->check(RefuseEmpty);
 }
 
 Invocation DeclareRestore(bool undelete, CLI::App* app, ServiceFlags* flags) {
@@ -39,7 +41,8 @@ Invocation DeclareRestore(bool undelete, CLI::App* app, ServiceFlags* flags) {
     app->add_option("--work-dir", options->work_directory,
                     "Directory for the metadata of that moment; default: TMPDIR, else /tmp");
   }
-  app->add_option("--to", options->to, "A new path to restore to; default: PATH");
+  app->add_option("--to", options->to, "A new path to restore to; default: PATH")
+      ->check(RefuseEmpty);
   app->add_option("--threads", options->threads, "Files to copy at once")
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
@@ -128,7 +131,7 @@ std::vector<Subcommand> RecoveryCommands() {
        "What is at PATH now is set aside once the copy is complete. Repeat an interrupted restore "
        "to resume it. "
        "Reads the mirror, so it needs a master's configuration (--conf).\n"
-       "Exit code 0: everything was restored.",
+       "Exit code 0: restored. It names the files that were open, which may lack their last bytes.",
        std::bind_front(DeclareRestore, /*undelete=*/false)},
       {"undelete", "jfs -undelete", "/warehouse/sales",
        "Restores a deleted path, but never replaces one. Superusers only.\n"

@@ -155,7 +155,7 @@ absl::Status RestoreClient::Apply(const restore::Change& change) {
         return StatusOf(fs_.SetQuota(op.path, op.names, op.space, type));
       },
       [&](const ns::SetXAttr& op) {
-        return StatusOf(fs_.SetAttribute(op.path, ToProto(op.xattr)));
+        return StatusOf(fs_.SetAttribute(op.path, ToProto(op.xattr), op.flags));
       },
       [&](const ns::SetAcl& op) { return StatusOf(fs_.SetAcl(op.path, ToProto(op.entries))); },
       [&](const ns::ModifyAclEntries& op) {
@@ -177,7 +177,8 @@ absl::StatusOr<std::optional<restore::Inode>> RestoreClient::Find(const std::str
   JFS_ASSIGN_OR_RETURN(const std::optional<client::FileStatus> status, ValueOf(found));
   if (!status.has_value()) return std::nullopt;
   return restore::Inode{status->fileid(), status->owner(),
-                        static_cast<uint64_t>(status->childrennum()), status->length()};
+                        static_cast<uint64_t>(status->childrennum()), status->length(),
+                        status->filetype() == client::FileStatus::IS_DIR};
 }
 
 absl::StatusOr<std::vector<ns::XAttr>> RestoreClient::ListXAttrs(const std::string& path) {

@@ -96,9 +96,10 @@ absl::StatusOr<PathEvent> ChooseDeletion(const PathHistory& history, std::option
     // An earlier attempt may have set the path aside.
     if (event->kind == Kind::kMovedAway && !returned.contains(event->entry.id()) &&
         !absl::StrContains(event->other_path, Concat("/", restore::kReplacedPrefix))) {
-      return absl::FailedPreconditionError(Concat("it was not deleted, but ", DescribeKind(*event),
-                                                  " at ", FormatMoment(event->moment),
-                                                  ". Move it back, or restore it there"));
+      return absl::FailedPreconditionError(Concat(
+          "it was not deleted, but ", DescribeKind(*event), " at ", FormatMoment(event->moment),
+          ". To copy it as it was before, use nameraft restore --at ",
+          mirror::PositionText(event->moment.position - 1)));
     }
   }
   return absl::NotFoundError(
@@ -187,10 +188,16 @@ class RestoreRun {
       return std::make_unique<RestoreClient>(ClientOptions(flags_, masters_), UserName(flags_), ns);
     };
     const std::unique_ptr<RestoreClient> client = connect();
-    const std::string source = Concat("jfs://", inquiry_.namespace_name, inquiry_.target.path, " ",
-                                      relation, " ", mirror::PositionText(moment.position));
+    const std::string source =
+        Concat(inquiry_.target.path, " ", relation, " ", mirror::PositionText(moment.position),
+               ns == 1 ? "" : Concat(" in namespace ", ns));
+    const bool in_place =
+        to_.path == inquiry_.target.path && to_.namespace_name == inquiry_.target.namespace_name;
     Restorer restorer(tree, client.get(),
-                      {source, to_.path, !options_.undelete && options_.to.empty()});
+                      {.source = source,
+                       .target = to_.path,
+                       .replace = in_place && !options_.undelete,
+                       .same_parent = options_.to.empty()});
     JFS_RETURN_IF_ERROR(client->FindDataServers());
     JFS_ASSIGN_OR_RETURN(const Restorer::Survey survey, restorer.Check());
     const std::string as_it_was = Concat(" as it was ", relation, " ", FormatMoment(moment), ": ");
@@ -215,14 +222,20 @@ class RestoreRun {
     const absl::StatusOr<Restorer::Outcome> outcome = restorer.Run(&workers);
     progress.reset();
     if (!outcome.ok()) {
+      const absl::StatusOr<std::optional<restore::Inode>> staging =
+          client->Find(restorer.staging_path());
+      if (staging.ok() && !staging->has_value()) return outcome.status();
       return absl::Status(
           outcome.status().code(),
           Concat(MessageOf(outcome.status()), "\nThe restore of ", source,
                  " is unfinished. Repeat it to resume, or remove ", restorer.staging_path()));
     }
-    std::cout << to_.path << " is back" << as_it_was << DescribeCounts(outcome->counts) << ".\n";
-    if (!outcome->replaced.empty())
-      std::cout << "What was there is now " << outcome->replaced << ".\n";
+    std::cout << to_.path
+              << (outcome->delivered_earlier ? " was already put back by an earlier run,"
+                                             : " is back")
+              << as_it_was << DescribeCounts(outcome->counts) << ".\n";
+    for (const std::string& path : outcome->replaced)
+      std::cout << "What was there is now " << path << ".\n";
     if (const uint64_t files = outcome->counts.reshaped_files; files > 0) {
       std::cout << Counted(files, "file")
                 << " got the default replication and at least the default "
@@ -276,6 +289,8 @@ int RestorePath(const ServiceFlags& flags, const RestoreOptions& options) {
   if (!to.ok()) return Fail(command, to.status(), kUsageError);
   if (inquiry->target.path == "/" || to->path == "/")
     return Fail(command, "for all of /, use nameraft recover --from mirror --at", kUsageError);
+  if (absl::StrContains(inquiry->target.path + "/", "/.snapshot/"))
+    return Fail(command, "copy from a snapshot with nameraft fs -cp -ptopax", kUsageError);
   if (to->namespace_name.empty()) to->namespace_name = inquiry->target.namespace_name;
   const absl::StatusOr<std::vector<net::HostPort>> masters = MastersOf(inquiry->service, *to);
   if (!masters.ok()) return Fail(command, masters.status(), kUsageError);

@@ -25,6 +25,7 @@ struct Inode {
   ns::InodeId id = 0;
   std::string owner;
   uint64_t children = 0, length = 0;
+  bool is_directory = false;
 };
 
 struct Zone {

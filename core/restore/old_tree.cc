@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_split.h"
 
+#include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/operations/open_file.h"
@@ -38,6 +39,13 @@ absl::StatusOr<OldTree> OldTree::Find(const kv::View& rows, ns::InodeId root,
     directory = entry->record.id();
   }
   return OldTree(rows, key);
+}
+
+ns::InodeId OldTree::parent() const {
+  ns::InodeId directory = 0;
+  std::string_view name;
+  CHECK(ns::ParseEntryKey(entry_key_, &directory, &name));
+  return directory;
 }
 
 absl::Status OldTree::WalkFrom(const std::string& entry_key, const std::string& path,

@@ -39,6 +39,8 @@ class OldTree {
   static absl::StatusOr<OldTree> Find(const kv::View& rows, ns::InodeId root,
                                       std::string_view path);
 
+  ns::InodeId parent() const;
+
   using Visit = absl::FunctionRef<absl::Status(OldInode)>;
   // Visits each directory before its entries, until `visit` fails.
   absl::Status Walk(Visit visit) const { return WalkFrom(entry_key_, "", "", visit); }

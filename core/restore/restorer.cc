@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 
 #include "core/base/archive.h"
@@ -71,9 +72,9 @@ absl::Status Restorer::ReadRecord() {
   return absl::OkStatus();
 }
 
-absl::Status Restorer::WriteRecord() {
+absl::Status Restorer::WriteRecord(uint32_t flags) {
   return client_->Apply(
-      ns::SetXAttr{ById(record_->staging), {RecordName(), EncodeVersioned(1, *record_)}});
+      ns::SetXAttr{ById(record_->staging), {RecordName(), EncodeVersioned(1, *record_)}, flags});
 }
 
 absl::StatusOr<bool> Restorer::IsDelivered() {
@@ -84,7 +85,7 @@ absl::StatusOr<bool> Restorer::IsDelivered() {
 
 absl::StatusOr<bool> Restorer::CheckTarget() {
   const std::string& target = request_.target;
-  JFS_ASSIGN_OR_RETURN(const std::optional<Inode> present, client_->Find(target));
+  JFS_ASSIGN_OR_RETURN(const std::optional<Inode> present, client_->Find(pinned_target_));
   if (!present.has_value()) return false;
   if (!request_.replace)
     return absl::FailedPreconditionError(target + " exists. Choose another place with --to");
@@ -111,14 +112,32 @@ absl::Status Restorer::CheckKey(const OldInode& file) const {
              ". Choose a place in an encryption zone with that key"));
 }
 
-absl::StatusOr<Restorer::Survey> Restorer::Check() {
-  const std::string parent = ParentOf(request_.target);
+absl::Status Restorer::CheckParent() {
+  const std::string& target = request_.target;
+  const std::string parent = ParentOf(target);
+  const auto refuse = [](const auto&... parts) {
+    return absl::FailedPreconditionError(Concat(parts...));
+  };
+  // There, an inode id would lead elsewhere.
+  if (absl::StrContains(target + "/", "/.snapshot/") || absl::StartsWith(target, "/.reserved"))
+    return refuse("nothing can be restored to ", target);
   JFS_ASSIGN_OR_RETURN(const std::optional<Inode> above, client_->Find(parent));
-  if (!above.has_value()) {
-    return absl::FailedPreconditionError(
-        parent + " is missing. Restore or create it first, or choose another place with --to");
+  if (!above.has_value())
+    return refuse(parent, " is missing. Restore it first, or choose a place with --to");
+  if (!above->is_directory) return refuse(parent, " is a file. Choose another place with --to");
+  if (request_.same_parent && above->id != tree_.parent()) {
+    return refuse(parent,
+                  " has been replaced since, and may let other users in. If its permissions are "
+                  "right, add --to ",
+                  target);
   }
-  JFS_ASSIGN_OR_RETURN(zone_, client_->FindZone(parent));
+  pinned_target_ = ById(above->id) + target.substr(target.rfind('/'));
+  JFS_ASSIGN_OR_RETURN(zone_, client_->FindZone(ById(above->id)));
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Restorer::Survey> Restorer::Check() {
+  JFS_RETURN_IF_ERROR(CheckParent());
   staging_path_ = InRootOf(zone_, absl::StrFormat(".restoring-%016x", Hash64(request_.target)));
   JFS_RETURN_IF_ERROR(ReadRecord());
 
@@ -197,16 +216,16 @@ absl::StatusOr<Counts> Restorer::Build(Workers* workers) {
 absl::Status Restorer::Swap() {
   const std::string& target = request_.target;
   // The target is looked at first: an attempt that has timed out may still deliver the tree.
-  JFS_ASSIGN_OR_RETURN(const std::optional<Inode> present, client_->Find(target));
+  JFS_ASSIGN_OR_RETURN(const std::optional<Inode> present, client_->Find(pinned_target_));
   JFS_ASSIGN_OR_RETURN(const bool delivered, IsDelivered());
   if (delivered) return absl::OkStatus();
-  const ns::Rename2 deliver{InStaging(kTree), target};
+  const ns::Rename2 deliver{InStaging(kTree), pinned_target_};
   if (!present.has_value() || !request_.replace) return client_->Apply(deliver);
 
   const std::string keeper = InRootOf(zone_, Concat(kReplacedPrefix, present->id));
   const std::string name = target.substr(target.rfind('/'));
   JFS_ASSIGN_OR_RETURN(const ns::InodeId keeper_id, MakePrivateDirectory(keeper));
-  record_->replaced = keeper + name;
+  record_->replaced[present->id] = keeper + name;
   JFS_RETURN_IF_ERROR(WriteRecord());
   // By id, so that a late request cannot move the restored tree.
   const ns::Rename2 set_aside{ById(present->id), ById(keeper_id) + name};
@@ -214,20 +233,33 @@ absl::Status Restorer::Swap() {
   if (swapped.ok()) swapped = client_->Apply(deliver);
   if (swapped.ok()) return swapped;
   // A quota must not leave the target missing. Neither call can overwrite or delete anything.
-  client_->Apply(ns::Rename2{set_aside.target, target}).IgnoreError();
+  client_->Apply(ns::Rename2{set_aside.target, pinned_target_}).IgnoreError();
   if (client_->Apply(ns::Delete{ById(keeper_id)}).ok()) return swapped;
-  return absl::Status(swapped.code(), Concat(MessageOf(swapped), ". What was at ", target,
-                                             " may be in ", record_->replaced));
+  return absl::Status(swapped.code(),
+                      Concat(MessageOf(swapped), ". What was at ", target, " may be in ", keeper));
+}
+
+absl::StatusOr<std::vector<std::string>> Restorer::FindReplaced() {
+  std::vector<std::string> paths;
+  for (const auto& [id, path] : record_->replaced) {
+    JFS_ASSIGN_OR_RETURN(const std::optional<Inode> by_id, client_->Find(ById(id)));
+    JFS_ASSIGN_OR_RETURN(const std::optional<Inode> by_name, client_->Find(path));
+    if (by_id.has_value())
+      paths.push_back(by_name.has_value() && by_name->id == id ? path : ById(id));
+  }
+  return paths;
 }
 
 absl::StatusOr<Restorer::Outcome> Restorer::Run(Workers* workers) {
   if (!record_.has_value()) {
     JFS_ASSIGN_OR_RETURN(const ns::InodeId staging, MakePrivateDirectory(staging_path_));
     record_ = {staging, request_.source, request_.target};
-    JFS_RETURN_IF_ERROR(WriteRecord());
+    // A restore of another moment may have found the directory empty, too.
+    JFS_RETURN_IF_ERROR(WriteRecord(ns::SetXAttr::kCreate));
   }
   Outcome outcome;
   outcome.counts = surveyed_;
+  JFS_ASSIGN_OR_RETURN(outcome.delivered_earlier, IsDelivered());
   if (record_->tree == 0) {
     JFS_ASSIGN_OR_RETURN(outcome.counts, Build(workers));
     JFS_ASSIGN_OR_RETURN(const std::optional<Inode> tree, client_->Find(InStaging(kTree)));
@@ -236,10 +268,7 @@ absl::StatusOr<Restorer::Outcome> Restorer::Run(Workers* workers) {
     JFS_RETURN_IF_ERROR(WriteRecord());
   }
   JFS_RETURN_IF_ERROR(Swap());
-  if (!record_->replaced.empty()) {
-    JFS_ASSIGN_OR_RETURN(const std::optional<Inode> kept, client_->Find(record_->replaced));
-    if (kept.has_value()) outcome.replaced = record_->replaced;
-  }
+  JFS_ASSIGN_OR_RETURN(outcome.replaced, FindReplaced());
   JFS_RETURN_IF_ERROR(client_->Apply(ns::Delete{ById(record_->staging), /*recursive=*/true}));
   return outcome;
 }

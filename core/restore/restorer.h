@@ -2,6 +2,7 @@
 #define CORE_RESTORE_RESTORER_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -35,6 +36,9 @@ class Restorer {
     std::string source;
     std::string target;  // absolute, and not "/"
     bool replace = false;
+    // Refuses unless the target's parent is the inode that had the tree. Another directory at that
+    // path may let in users whom the old one kept out.
+    bool same_parent = false;
   };
   struct Survey {
     static constexpr size_t kMostNames = 10;
@@ -46,7 +50,8 @@ class Restorer {
   };
   struct Outcome {
     Counts counts;
-    std::string replaced;  // where the former contents of the target are; empty: it had none
+    bool delivered_earlier = false;     // so users may have changed it since
+    std::vector<std::string> replaced;  // the present paths of what was at the target
   };
 
   // The arguments must outlive it.
@@ -66,8 +71,8 @@ class Restorer {
   struct Record {
     ns::InodeId staging = 0;  // so that a copy of the directory does not count
     std::string source, target;
-    ns::InodeId tree = 0;  // set when it is complete
-    std::string replaced = {};
+    ns::InodeId tree = 0;                              // set when it is complete
+    std::map<ns::InodeId, std::string> replaced = {};  // with the paths to which they were moved
 
     static void Fields(auto& a, auto& self) {
       a(self.staging, self.source, self.target, self.tree, self.replaced);
@@ -75,7 +80,9 @@ class Restorer {
   };
 
   absl::Status ReadRecord();
-  absl::Status WriteRecord();
+  // `flags` are those of ns::SetXAttr.
+  absl::Status WriteRecord(uint32_t flags = ns::SetXAttr::kReplace);
+  absl::Status CheckParent();
   // Returns whether the complete tree has left the staging directory.
   absl::StatusOr<bool> IsDelivered();
   // Returns whether the target exists.
@@ -85,12 +92,14 @@ class Restorer {
   absl::StatusOr<ns::InodeId> MakePrivateDirectory(const std::string& path);
   absl::StatusOr<Counts> Build(Workers* workers);
   absl::Status Swap();
+  absl::StatusOr<std::vector<std::string>> FindReplaced();
   std::string InStaging(std::string_view name) const;
 
   const OldTree& tree_;
   Client* const client_;
   const Request request_;
-  Zone zone_;  // of the target's parent
+  std::string pinned_target_;  // the name in the inode that Check has found to be its parent
+  Zone zone_;                  // of that parent
   std::string staging_path_;
   std::optional<Record> record_;
   Counts surveyed_;

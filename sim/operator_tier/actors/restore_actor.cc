@@ -1,3 +1,4 @@
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -31,6 +32,7 @@ class RestoreProcess final : public restore::Client, public restore::Workers {
   }
 
   absl::Status Apply(const restore::Change& change) override {
+    if (rival_ && std::holds_alternative<ns::SetXAttr>(change)) std::exchange(rival_, nullptr)();
     JFS_RETURN_IF_ERROR(Survive());
     const ns::Reply reply = std::visit([&](const auto& one) { return cluster_.Call(one); }, change);
     JFS_RETURN_IF_ERROR(Survive());
@@ -40,7 +42,8 @@ class RestoreProcess final : public restore::Client, public restore::Workers {
   absl::StatusOr<std::optional<restore::Inode>> Find(const std::string& path) override {
     const auto status = Get<ns::FileStatus>(ns::GetFileInfo{path});
     if (!status.ok()) return std::nullopt;
-    return restore::Inode{status->id, status->owner, status->children, status->length};
+    return restore::Inode{status->id, status->owner, status->children, status->length,
+                          status->type == ns::FileType::kDirectory};
   }
 
   absl::StatusOr<std::vector<ns::XAttr>> ListXAttrs(const std::string& path) override {
@@ -95,6 +98,8 @@ class RestoreProcess final : public restore::Client, public restore::Workers {
     return done_;
   }
 
+  // It runs just before this process claims its staging directory.
+  void set_rival(std::function<void()> rival) { rival_ = std::move(rival); }
   bool killed() const { return lifetime_ == 0; }
 
  private:
@@ -131,6 +136,7 @@ class RestoreProcess final : public restore::Client, public restore::Workers {
   const Production& cluster_;
   Dice* const dice_;
   uint64_t lifetime_;
+  std::function<void()> rival_;
   std::vector<Job> jobs_;
   absl::StatusOr<restore::Counts> done_ = restore::Counts();
 };
@@ -147,16 +153,16 @@ class RestoreTurn {
     const Micros retained_until = cluster_.faults.EndOf(Runbook::kRetention);
     Damage();
     if (dice_->Percent(20)) Sleep(dice_->Between(0, 2 * Runbook::kRetention));
-    const uint64_t hold = world().now().value;
-    cluster_.Require(ns::HoldObjects{hold, /*since=*/0, /*millis=*/uint64_t{1} << 40});
-    const bool retained = world().now() < retained_until;
+    Hold();
+    retained_ = world().now() < retained_until;
     kv::MemoryStore rows;
     if (Load(moment, retained_until, &rows)) {
       // From here on, only the hold keeps the objects.
+      Hold();
       if (dice_->Percent(10)) Sleep(2 * Runbook::kRetention);
-      Restore(rows, before, retained);
+      Restore(rows, before);
     }
-    cluster_.Require(ns::HoldObjects{hold, 0, 0});
+    cluster_.Require(ns::HoldObjects{hold_, 0, 0});
     cluster_.DeleteSnapshots(home_);
     cluster_.Require(ns::Delete{home_, /*recursive=*/true});
     for (const std::string& name : cluster_.List("/")) {
@@ -276,16 +282,41 @@ class RestoreTurn {
     return loaded.ok();
   }
 
-  void Restore(const kv::View& rows, const Description& before, bool retained) const {
-    const restore::OldTree tree =
-        restore::OldTree::Find(rows, history::FindNamespace(rows, "test").value().root, table_)
-            .value();
+  // Places the hold, or renews it.
+  void Hold() {
+    const Micros until = cluster_.faults.EndOf(Runbook::kBackupHold);
+    cluster_.Require(ns::HoldObjects{hold_, /*since=*/0, Runbook::kBackupHold / kMillisecond});
+    if (world().now() >= std::exchange(held_until_, until)) retained_ = false;
+  }
+
+  // Two operators restore different trees to one place at once. The second one is killed early.
+  void Race(const restore::OldTree& tree, const restore::OldTree& other) const {
+    RestoreProcess process(cluster_, dice_, UINT64_MAX), rival(cluster_, dice_, /*lifetime=*/22);
+    restore::Restorer first(tree, &process, Request("the moment")),
+        second(other, &rival, Request("another one"));
+    process.set_rival([&] {
+      if (second.Check().ok()) second.Run(&rival).IgnoreError();
+    });
+    if (first.Check().ok() && !first.Run(&process).ok())
+      cluster_.Require(ns::Delete{first.staging_path(), /*recursive=*/true});
+  }
+
+  restore::Restorer::Request Request(std::string source) const {
+    return {std::move(source), table_, /*replace=*/true, /*same_parent=*/false};
+  }
+
+  void Restore(const kv::View& rows, const Description& before) {
+    const ns::InodeId root = history::FindNamespace(rows, "test").value().root;
+    const restore::OldTree tree = restore::OldTree::Find(rows, root, table_).value();
+    if (dice_->Percent(15)) Race(tree, restore::OldTree::Find(rows, root, home_).value());
+    if (IsRestored()) return Compare(before);
     absl::StatusOr<restore::Restorer::Outcome> outcome;
     const auto attempt = [&] {
       for (bool again = true; again;) {
+        Hold();
         RestoreProcess process(cluster_, dice_,
                                dice_->Percent(30) ? UINT64_MAX : dice_->Between(1, 120));
-        restore::Restorer restorer(tree, &process, {"the moment", table_, /*replace=*/true});
+        restore::Restorer restorer(tree, &process, Request("the moment"));
         const absl::Status checked = restorer.Check().status();
         outcome = checked.ok() ? restorer.Run(&process) : checked;
         CheckDamagedTreeStays();
@@ -296,12 +327,14 @@ class RestoreTurn {
         if (again && IdOf(restorer.staging_path()) == 0)
           return (outcome = restore::Restorer::Outcome()).ok();
       }
-      return outcome.ok() || !retained;
+      return outcome.ok() || !retained_ || world().now() >= held_until_;
     };
     if (!cluster_.faults.Retry(attempt)) Violate("restore", MessageOf(outcome.status()));
     if (outcome.ok() && !IsRestored()) Violate("restore", table_ + " is not back");
-    if (outcome.ok() && !outcome->replaced.empty() && IdOf(outcome->replaced) != damaged_)
-      Violate("restore", "what was replaced is not at " + outcome->replaced);
+    if (!outcome.ok()) return;
+    for (const std::string& path : outcome->replaced) {
+      if (IdOf(path) != damaged_) Violate("restore", "what was replaced is not at " + path);
+    }
   }
 
   bool IsRestored() const {
@@ -338,6 +371,9 @@ class RestoreTurn {
   Dice* const dice_;
   const std::string home_ = Concat("/restores/", world().now().value), table_ = home_ + "/table";
   FileClient writer_{&cluster_.site, home_};
+  const uint64_t hold_ = world().now().value;
+  Micros held_until_ = kNever;
+  bool retained_ = false;  // the old objects are certain to exist
   std::string zone_;
   std::vector<std::string> files_;
   ns::InodeId damaged_ = 0;  // the table, unless it was deleted
