@@ -43,7 +43,8 @@ Invocation DeclareQuota(CLI::App* app, ServiceFlags* flags) {
   return [=] {
     const std::optional<int64_t> name_quota = ParseQuota(*names, daemon::kNoUnit),
                                  space_quota = ParseQuota(*space, daemon::kBytesUnit);
-    if (!name_quota) return Fail("quota", "--names takes a number, or none", kUsageError);
+    if (name_quota.value_or(0) == 0)
+      return Fail("quota", "--names takes a positive number, or none", kUsageError);
     if (!space_quota)
       return Fail("quota", "--space takes a size such as 10t, or none", kUsageError);
     return invoke([&](FileSystem* fs, const std::string& path) -> Result<void> {

@@ -39,7 +39,8 @@ or else uses that of nameraft local.
 Examples:
   nameraft local start
   nameraft fs -put README.md /
-  nameraft restore /README.md --at '10 minutes ago'
+  nameraft fs -rm /README.md
+  nameraft restore /README.md
   nameraft recover --from mirror --dry-run
   source <(nameraft completion)    # for Bash
 )";
@@ -146,16 +147,25 @@ ServiceFlags FlagsOfEnvironment() {
   if (const char* const masters = std::getenv("JINDO_MASTERS")) flags.environment = masters;
   if (const char* const file = std::getenv(daemon::kConfVariable); file != nullptr && *file != '\0')
     flags.client_conf = flags.home_conf = file;
-  else if (std::getenv("NAMERAFT_MASTERS") == nullptr)
-    flags.local_conf = DefaultLocalDirectory() + "/conf/client.cfg";
   return flags;
+}
+
+// Whoever has tried to name a cluster, even with an empty variable, does not mean the local one.
+bool NamesCluster(const Words& arguments) {
+  for (const char* const variable : {"NAMERAFT_CONF", "NAMERAFT_MASTERS", "JINDO_MASTERS"}) {
+    if (std::getenv(variable) != nullptr) return true;
+  }
+  return std::ranges::any_of(arguments, [](std::string_view word) {
+    word = word.substr(0, word.find('='));
+    return word.starts_with('-') && (word.ends_with("-conf") || word.ends_with("-masters"));
+  });
 }
 
 void DeclareSharedFlags(Subcommand::Flags which, CLI::App* app, ServiceFlags* flags) {
   if (which == Subcommand::Flags::kNone) return;
   app->add_option("--conf", flags->conf,
                   "The cluster's configuration file; default: NAMERAFT_CONF, else that in /etc/jfs "
-                  "or conf/namespace.cfg");
+                  "or conf/namespace.cfg, else that of a running nameraft local");
   app->add_option("--timeout", flags->timeout_seconds,
                   "Timeout of a request in seconds, including retries")
       ->check(CLI::Range(1, 86400))
@@ -180,6 +190,7 @@ int RunForJson(const Invocation& run) {
 
 int RunSubcommand(const Subcommand& command, bool as_jindo, Words arguments) {
   ServiceFlags flags = FlagsOfEnvironment();
+  if (!NamesCluster(arguments)) flags.local_conf = FindRunningLocalCluster();
   if (command.forward) return command.forward(flags, std::move(arguments));
   const std::string called =
       as_jindo ? Concat("jindo ", command.jindo_name) : Concat("nameraft ", command.name);

@@ -239,7 +239,8 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ParseMasterSettings("", ""));
   if (settings.contains("jfs.namespace.server.rpc-address")) return FromConfiguration("", "");
   return absl::InvalidArgumentError(
-      "no masters are known: name the cluster's configuration file with --conf or NAMERAFT_CONF");
+      "no masters are known: name the cluster's configuration file with --conf or NAMERAFT_CONF. "
+      "To try things out, run nameraft local start");
 }
 
 absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, const Target& target) {

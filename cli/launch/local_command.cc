@@ -34,6 +34,14 @@ constexpr char kCoreSite[] = R"(<?xml version="1.0"?>
 </configuration>
 )";
 
+std::string DefaultLocalDirectory() {
+  if (const char* const chosen = std::getenv("JFS_CLUSTER_DIR");
+      chosen != nullptr && *chosen != '\0')
+    return chosen;
+  const char* const home = std::getenv("HOME");
+  return Concat(home == nullptr ? "." : home, "/nameraft-cluster");
+}
+
 class LocalCluster {
  public:
   explicit LocalCluster(std::string directory)
@@ -198,12 +206,13 @@ class LocalCluster {
 
 }  // namespace
 
-std::string DefaultLocalDirectory() {
-  if (const char* const chosen = std::getenv("JFS_CLUSTER_DIR");
-      chosen != nullptr && *chosen != '\0')
-    return chosen;
-  const char* const home = std::getenv("HOME");
-  return Concat(home == nullptr ? "." : home, "/nameraft-cluster");
+std::string FindRunningLocalCluster() {
+  const std::string directory = DefaultLocalDirectory();
+  for (int n = 1; n <= kLocalMasters; ++n) {
+    if (ServerProcess(ServerKind::kMaster, directory, Concat("master-", n)).FindPid() != 0)
+      return directory + "/conf/client.cfg";
+  }
+  return "";
 }
 
 int RunLocalCluster(const LocalOptions& options) {

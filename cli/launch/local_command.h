@@ -14,8 +14,9 @@ struct LocalOptions {
 // Manages three masters and a data server on the loopback interface. Returns the exit code.
 int RunLocalCluster(const LocalOptions& options);
 
-// Returns where the cluster is without --dir.
-std::string DefaultLocalDirectory();
+// Returns the clients' configuration file of the cluster without --dir, or an empty text unless it
+// runs: another cluster may have its ports then.
+std::string FindRunningLocalCluster();
 
 }  // namespace jfs::cli
 

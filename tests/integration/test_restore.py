@@ -32,8 +32,10 @@ def test_the_readme(check, nameraft, work, port, monkeypatch):
             printed = run(*shlex.split(command), *(["--port", port] if "local" in command else []), cwd=ROOT).must()
             pattern = re.sub(r"\d+", r"\\d+", re.escape(shown)).replace(re.escape("...\n"), r"(.*\n)*")
             check.that(command, re.fullmatch(pattern, printed), printed)
+        check.prints("an unset variable", "no masters are known", nameraft("status", "--conf", ""))
     finally:
         nameraft("local", "stop")
+    check.prints("another cluster may have its ports now", "no masters are known", nameraft("status"))
 
 
 def test_an_overwritten_table_comes_back_in_place(check, nameraft, home, work):
@@ -68,6 +70,15 @@ def test_an_overwritten_table_comes_back_in_place(check, nameraft, home, work):
     check.reads("what it has replaced", nameraft("fs", "-cat", f"{replaced}/new"), new)
     check.prints("others cannot reach that", "Permission denied", nameraft("fs", "--user", "bob", "-cat", f"{replaced}/new"))
     check.that("nothing else is left", len(nameraft("fs", "-ls", "-C", "/").must().split()) == 2)
+
+
+def test_a_restore_does_not_hand_a_file_to_another_user(check, nameraft, home, work):
+    fs(nameraft, "-mkdir -p /pub/ann", "-chmod 1777 /pub", f"-put {random_file(work / 'secret', 10)} /pub/ann", "-chmod 700 /pub/ann",
+       "-rm -r /pub/ann", "--user eve -mkdir /pub/ann")
+    check.prints("her directory has the old name", "/pub/ann has been replaced", nameraft("restore", "/pub/ann/secret"))
+    check.prints("an unset variable", "--to: is empty", nameraft("restore", "/pub/ann/secret", "--to", ""))
+    check.prints("a place in a snapshot", "nothing can be restored", nameraft("restore", "/pub/ann/secret", "--to", "/pub/.snapshot/s/x"))
+    check.succeeds("the operator confirms the path", nameraft("restore", "/pub/ann/secret", "--to", "/pub/ann/secret"))
 
 
 def test_a_killed_restore_resumes(check, nameraft, home, work):
