@@ -47,10 +47,9 @@ void PrintUsageText(const std::string& path, const UsageTally& tally, const Held
   std::cout << WithoutUnprintable(path) << ": " << ShownSize(total.bytes) << " in "
             << Counted(total.files, "file") << " and " << Counted(tally.directories(), "directory")
             << '\n';
-  TextTable table({true, true, true, false});
   for (const auto& [title, json_name, rows] : SectionsOf(tally)) {
     if (rows.empty() || total.files == 0) continue;
-    table.AddRow({"", "", "", ""});
+    TextTable table({true, true, true, false});
     table.AddRow({"SIZE", "SHARE", "FILES", title});
     for (const auto& [name, usage] : rows) {
       const double share =
@@ -60,9 +59,9 @@ void PrintUsageText(const std::string& path, const UsageTally& tally, const Held
         table.AddRow({ShownSize(usage.bytes), absl::StrFormat("%.0f%%", 100 * share),
                       Concat(usage.files), WithoutUnprintable(name)});
     }
+    std::cout << '\n' << table.Format();
   }
-  std::cout << table.Format()
-            << "\nIn the trash, and counted above: " << ShownSize(tally.trash().bytes) << " in "
+  std::cout << "\nIn the trash, and counted above: " << ShownSize(tally.trash().bytes) << " in "
             << Counted(tally.trash().files, "file") << '\n';
   if (held.snapshots) std::cout << "Only in snapshots: " << ShownSize(*held.snapshots) << '\n';
   if (held.deleted) {
