@@ -8,7 +8,6 @@
 #include "cli/common/complain.h"
 #include "cli/common/print_json.h"
 #include "cli/common/shown_size.h"
-#include "cli/common/target.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/java_text.h"
 
@@ -69,8 +68,6 @@ Result<void> PrintOpenFiles(client::FileSystem* fs, const std::string& below, bo
   for (int64_t after = 0; after >= 0;) {
     JFS_ASSIGN_OR_FAIL(const auto page, fs->ListOpenFiles(below, after));
     for (const auto& file : page.entries()) {
-      // As in HDFS, the masters take `below` for a prefix of the text.
-      if (file.path() != below && !file.path().starts_with(ChildOf(below, ""))) continue;
       if (json) {
         all.push_back(
             {{"path", file.path()}, {"client", file.clientname()}, {"host", file.clientmachine()}});
