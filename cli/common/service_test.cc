@@ -42,7 +42,7 @@ TEST(Service, ErrorsSayWhatIsMissing) {
   const auto message = [](const ServiceFlags& flags) {
     return std::string(FindService(flags).status().message());
   };
-  EXPECT_NE(message({.home_conf = "/nowhere/x.cfg"}).find("--masters"), std::string::npos);
+  EXPECT_NE(message({.home_conf = "/nowhere/x.cfg"}).find("--conf"), std::string::npos);
   EXPECT_NE(message({.conf = "/nowhere/x.cfg"}).find("/nowhere/x.cfg"), std::string::npos);
   EXPECT_NE(message({.masters = "a"}).find("--masters"), std::string::npos);
   const std::string conf = WriteConfiguration("raft.cfg", "namespace.backend.type=raft\n");
