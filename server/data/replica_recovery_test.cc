@@ -169,8 +169,9 @@ TEST_F(UnreadableReplicaTest, ItIsKeptAlthoughARestartHasForgottenItsLength) {
 }
 
 TEST_F(UnreadableReplicaTest, ItIsNotUploadedForever) {
-  // The upload fails, and so do reads through the descriptor that the server has.
-  server_.masters().Refuse("reserveStamps", "not now");
+  // Reads through the server's descriptor fail. A second link makes it copy the file through that
+  // descriptor, instead of opening it again.
+  std::filesystem::create_hard_link(path_, path_ + ".link");
   const os::UniqueFd unreadable(open(path_.c_str(), O_WRONLY | O_CLOEXEC));
   for (const auto& link : std::filesystem::directory_iterator("/proc/self/fd")) {
     std::error_code closed;
