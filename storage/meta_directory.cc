@@ -23,6 +23,7 @@ namespace jfs::storage {
 namespace {
 
 constexpr uint64_t kMaxMetaFileBytes = 4096;
+constexpr char kRequestFile[] = "LOCK.request";
 
 // Returns the process id that the holder of the lock has written to the file, or 0 if it cannot be
 // read.
@@ -74,6 +75,7 @@ class PosixMetaFiles final : public directory::MetaFiles {
   const std::string& path() const override { return path_; }
 
   absl::Status Lock() override {
+    if (lock_.valid()) return absl::OkStatus();
     JFS_ASSIGN_OR_RETURN(lock_, LockMetaDirectory(path_));
     return absl::OkStatus();
   }
@@ -165,6 +167,20 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
   auto meta = std::make_unique<MetaDirectory>(path);
   JFS_RETURN_IF_ERROR(meta->Take(node, use));
   return meta;
+}
+
+absl::StatusOr<os::UniqueFd> MetaDirectory::Request() const {
+  const std::string file = os::JoinPath(path(), kRequestFile);
+  os::UniqueFd fd(open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!fd.valid()) return os::ErrnoStatus(errno, "create", file);
+  if (flock(fd.get(), LOCK_EX | LOCK_NB) == 0) return fd;
+  if (errno != EWOULDBLOCK) return os::ErrnoStatus(errno, "lock", file);
+  return absl::UnavailableError(absl::StrCat("another recovery into ", path(), " is running"));
+}
+
+bool MetaDirectory::IsRequested() const {
+  const os::UniqueFd fd(open(os::JoinPath(path(), kRequestFile).c_str(), O_RDONLY | O_CLOEXEC));
+  return fd.valid() && flock(fd.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
 }
 
 }  // namespace jfs::storage

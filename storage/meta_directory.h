@@ -8,6 +8,7 @@
 
 #include "core/directory/meta_layout.h"
 #include "os/posix.h"
+#include "os/unique_fd.h"
 
 namespace jfs::storage {
 
@@ -26,6 +27,11 @@ class MetaDirectory final : public directory::MetaLayout {
   //   Unavailable         another process holds it (its process id is in the message)
   static absl::StatusOr<std::unique_ptr<MetaDirectory>> Open(const std::string& path, NodeId node,
                                                              Use use = Use::kRun);
+
+  // Asks the master that runs on the directory to give it up, which it does if it is unused. The
+  // request lasts until the result is closed. Unavailable if another process has the file locked.
+  absl::StatusOr<os::UniqueFd> Request() const;
+  bool IsRequested() const;
 
   std::string log_path() const { return os::JoinPath(path(), kLog); }      // core/log over LogDisk
   std::string state_path() const { return os::JoinPath(path(), kState); }  // StateDirectory

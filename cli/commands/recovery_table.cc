@@ -163,8 +163,8 @@ std::vector<Subcommand> RecoveryCommands() {
        }},
       {"recover", "", "--from mirror",
        "Recovers a cluster from its mirror, its last disk or a backup.\n"
-       "Without --from, lists the sources. Otherwise stop all masters, and run it on one of them, "
-       "as the master's user. It prepares that disk, and says what to do next.",
+       "Without --from, lists the sources. Otherwise run it on one master, as the master's user. Masters "
+       "that have never had a file can keep running; stop and reset all others first.",
        DeclareRecover, Subcommand::Flags::kOfFile},
       {"master reset", "", "--conf cluster.cfg",
        "Sets the disk of a stopped master aside.\n"

@@ -6,11 +6,11 @@
 #include <filesystem>
 #include <iostream>
 
-#include "cli/admin/ask_masters.h"
 #include "cli/admin/mirror_access.h"
 #include "cli/common/complain.h"
 #include "cli/common/server_settings.h"
 #include "cli/recovery/load_with_progress.h"
+#include "cli/recovery/running_masters.h"
 #include "cli/recovery/sources.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -37,7 +37,7 @@ absl::Status CheckOwnerOfParent(const std::filesystem::path& directory) {
                                               ". Run this as the user that runs the master"));
 }
 
-absl::StatusOr<master::Config> ConfigureStoppedMaster(const daemon::Settings& settings) {
+absl::StatusOr<master::Config> ConfigureLocalMaster(const daemon::Settings& settings) {
   JFS_ASSIGN_OR_RETURN(master::Config config, master::Interpret(settings, os::MachineName()));
   JFS_RETURN_IF_ERROR(CheckOwnerOfParent(config.meta_dir));
   JFS_RETURN_IF_ERROR(daemon::CreateOwnDirectory(settings));
@@ -46,17 +46,6 @@ absl::StatusOr<master::Config> ConfigureStoppedMaster(const daemon::Settings& se
         {settings, master::kNamespaced.keys}, config.own_client.host, &*config.security.kerberos));
   }
   return config;
-}
-
-// Masters that cannot reach the store look dead in the mirror, but have changes that it lacks.
-absl::Status CheckMastersAreStopped(const master::Config& config) {
-  for (const net::HostPort& address : config.all_rpc_addresses) {
-    if (!ProbeMaster(address, kAskTimeout).ok()) continue;
-    return absl::FailedPreconditionError(
-        Concat("a master is running at ", address.ToString(),
-               ". Stop all masters first, or use 'nameraft clone' to read an earlier moment"));
-  }
-  return absl::OkStatus();
 }
 
 absl::Status RecoverFromMirror(const ServiceFlags& flags, const daemon::Settings& settings,
@@ -76,13 +65,26 @@ absl::Status RecoverFromMirror(const ServiceFlags& flags, const daemon::Settings
   });
 }
 
-absl::Status PrepareDisk(const ServiceFlags& flags, const daemon::Settings& settings,
+absl::Status RecoverCluster(const ServiceFlags& flags, const daemon::Settings& settings,
                          const RecoverOptions& options) {
-  JFS_ASSIGN_OR_RETURN(const master::Config config, ConfigureStoppedMaster(settings));
-  JFS_RETURN_IF_ERROR(CheckMastersAreStopped(config));
+  JFS_ASSIGN_OR_RETURN(const master::Config config, ConfigureLocalMaster(settings));
+  JFS_ASSIGN_OR_RETURN(const std::vector<net::HostPort> stopped, CheckMastersAreUnused(config));
   spdlog::set_level(spdlog::level::info);
-  if (options.from == kFromMirror) return RecoverFromMirror(flags, settings, config, options.at);
-  return options.from == kFromDisk ? master::Rescue(config) : master::Restore(config, options.from);
+  JFS_RETURN_IF_ERROR(options.from == kFromMirror
+                          ? RecoverFromMirror(flags, settings, config, options.at)
+                      : options.from == kFromDisk ? master::Rescue(config)
+                                                  : master::Restore(config, options.from));
+  if (stopped.size() == config.all_rpc_addresses.size()) {
+    master::SayHowToStart(config);
+  } else if (!stopped.empty()) {
+    for (const net::HostPort& address : stopped)
+      spdlog::info(Concat("next, start the master at ", address.ToString()));
+  } else {
+    spdlog::info("waiting for the masters to restart");
+    JFS_RETURN_IF_ERROR(AwaitRecoveredLeader(config, flags.timeout_seconds * kSecond));
+    spdlog::info("the recovered cluster has a leader. Check it with 'nameraft status'");
+  }
+  return absl::OkStatus();
 }
 
 int ListSources(const ServiceFlags& flags, const daemon::Settings& settings) {
@@ -90,9 +92,8 @@ int ListSources(const ServiceFlags& flags, const daemon::Settings& settings) {
       PrintSources({ExamineMirror(flags, settings), ExamineDisk(settings)}, flags.json);
   if (flags.json) return code;
   std::cout
-      << "\nIf a majority of the masters have their old disks, just start all masters. Otherwise "
-         "stop\n"
-         "them all, and run on one of them: nameraft recover --from mirror|disk|BACKUP_DIRECTORY\n";
+      << "\nIf a majority of the masters have their old disks, just start all masters. Otherwise run\n"
+         "on one of them: nameraft recover --from mirror|disk|BACKUP_DIRECTORY\n";
   return code;
 }
 
@@ -116,8 +117,8 @@ int Recover(const ServiceFlags& flags, const RecoverOptions& options) {
   if (options.from.empty()) return ListSources(flags, *settings);
   if (!options.dry_run) {
     if (flags.json) return Fail(kRecover, "--json with --from needs --dry-run", kUsageError);
-    const absl::Status prepared = PrepareDisk(flags, *settings, options);
-    return prepared.ok() ? 0 : Fail(kRecover, prepared);
+    const absl::Status recovered = RecoverCluster(flags, *settings, options);
+    return recovered.ok() ? 0 : Fail(kRecover, recovered);
   }
   if (options.from == kFromMirror) WarnOfOutdatedMirror(kRecover, flags);
   if (from_bucket) return Rehearse(flags, *settings, options);
@@ -132,7 +133,7 @@ int ResetMaster(const ServiceFlags& flags, const std::vector<std::string>& overr
   constexpr std::string_view kCommand = "master reset";
   const auto settings = LoadServerSettings(flags, master::kNamespaced.keys, overrides);
   if (!settings.ok()) return Fail(kCommand, settings.status(), kUsageError);
-  const absl::StatusOr<master::Config> config = ConfigureStoppedMaster(*settings);
+  const absl::StatusOr<master::Config> config = ConfigureLocalMaster(*settings);
   if (!config.ok()) return Fail(kCommand, config.status());
   const std::string warning = Concat("This sets the log and the state in ", config->meta_dir,
                                      " aside.\nA cluster in which most masters are reset does not "

@@ -19,7 +19,7 @@ class MetaFiles {
   virtual ~MetaFiles() = default;
 
   virtual const std::string& path() const = 0;
-  // Keeps other processes out until this object ends.
+  // Keeps other processes out until this object ends. It can be repeated.
   virtual absl::Status Lock() = 0;
 
   virtual bool Exists(const std::string& name) = 0;

@@ -109,7 +109,7 @@ absl::Status MetaLayout::KeepNumber(NodeId node) {
 absl::StatusOr<std::string> MetaLayout::FindForeign(std::string_view except) const {
   JFS_ASSIGN_OR_RETURN(const std::vector<std::string> names, files_->List(""));
   for (const std::string& name : names) {
-    if (name != MetaFiles::kLockFile && name != absl::StrCat(kIdentityFile, ".new") &&
+    if (!name.starts_with(MetaFiles::kLockFile) && name != absl::StrCat(kIdentityFile, ".new") &&
         name != "lost+found" && !name.starts_with("audit.log") && !name.starts_with(kAsidePrefix) &&
         name != except) {
       return name;
@@ -142,6 +142,8 @@ absl::Status MetaLayout::CheckIdentity(NodeId node) {
 }
 
 // An earlier process may have died before it synced its last change, on which this one will build.
+bool MetaLayout::IsRestoring() const { return files_->Exists(kRestoringFile); }
+
 absl::Status MetaLayout::Lock() {
   JFS_RETURN_IF_ERROR(files_->Lock());
   return files_->SyncFolder("");
@@ -150,7 +152,7 @@ absl::Status MetaLayout::Lock() {
 absl::Status MetaLayout::Take(NodeId node, Use use) {
   JFS_RETURN_IF_ERROR(Lock());
   JFS_RETURN_IF_ERROR(CheckIdentity(node));
-  if (use == Use::kRun && files_->Exists(kRestoringFile)) {
+  if (use == Use::kRun && IsRestoring()) {
     return absl::FailedPreconditionError(
         absl::StrCat("a restore into ", path(),
                      " has not finished: repeat it, or run 'nameraft master reset'."));
@@ -196,7 +198,7 @@ absl::StatusOr<bool> MetaLayout::IsUsed() const {
 }
 
 absl::Status MetaLayout::Restore(absl::FunctionRef<absl::Status()> fill) {
-  if (files_->Exists(kRestoringFile)) {
+  if (IsRestoring()) {
     for (const char* const part : {kLog, kState}) {
       JFS_RETURN_IF_ERROR(files_->Remove(part));
       JFS_RETURN_IF_ERROR(files_->MakeFolder(part));
@@ -249,6 +251,7 @@ absl::StatusOr<std::string> MetaLayout::SetAside(const std::string& suffix) {
   }
   // A new file, because a master that gets this content back must count as a copy.
   JFS_RETURN_IF_ERROR(Replace(unfinished + kPlaceFile, EncodePlace("an earlier time")));
+  JFS_RETURN_IF_ERROR(files_->Remove(kAsidePrefix + suffix));
   JFS_RETURN_IF_ERROR(move(kUnfinishedAside, kAsidePrefix + suffix));
   return absl::StrCat(path(), "/", kAsidePrefix, suffix);
 }

@@ -35,8 +35,10 @@ class MetaLayout {
   absl::StatusOr<NodeId> ReadFirstNumber() const;
   // Returns whether a master has begun a log in the directory.
   bool HasLog() const;
+  // Returns whether a Restore has begun and not succeeded.
+  bool IsRestoring() const;
   // Empties the directory of a stopped master, which may be a mount point, by moving its content
-  // into the subdirectory set-aside-SUFFIX. Returns the path of that, or an empty one if there was
+  // into the subdirectory set-aside-SUFFIX, which replaces one of that name. Returns the path of that, or an empty one if there was
   // nothing. If it is interrupted, nothing opens the directory until it is repeated.
   absl::StatusOr<std::string> SetAside(const std::string& suffix);
 

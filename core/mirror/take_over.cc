@@ -201,15 +201,9 @@ std::string WaysOut(const Terms& terms, bool still_claims) {
         "cluster loads the mirror, after the other cluster has stopped writing to it. With ",
         terms.off, " it starts empty and has no mirror.");
   }
-  return Concat(
-      "To continue from the mirror, stop all masters, run 'nameraft master reset' on each, and "
-      "'nameraft recover --from mirror' on one (or start empty masters with "
-      "...recovery.mode=true). To go on with "
-      "this cluster: if it is new, start it with ",
-      terms.off, " or name ", terms.elsewhere,
-      "; if it has kept a mirror, make sure that no other cluster has replaced it, and run "
-      "'nameraft store claim'. Then build the mirror again with 'nameraft mirror rebuild', or end "
-      "it with 'nameraft mirror disable'.");
+  return "To continue from the mirror, stop all masters, run 'nameraft master reset' on each, and "
+         "'nameraft recover --from mirror' on one. To go on with this cluster instead, see \"A "
+         "superseded cluster\" in docs/operating/recover.md.";
 }
 
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
@@ -220,8 +214,12 @@ TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optiona
     return CheckBackfill(terms, writer, *fence);
   }
   TakeOver take = Check(writer, *fence, end, own);
-  if (take.kind == TakeOver::Kind::kRefused && !take.advised)
-    take.problem += Concat(" ", WaysOut(terms, still_claims));
+  if (take.kind != TakeOver::Kind::kRefused || take.advised) return take;
+  const bool is_new = !writer.claim.has_value() && end.last == 0 && fence->cluster != writer.cluster;
+  take.problem += is_new ? Concat(" To recover that cluster, run 'nameraft recover --from mirror' on "
+                                  "one master. A new cluster needs ",
+                                  terms.elsewhere, ".")
+                         : Concat(" ", WaysOut(terms, still_claims));
   return take;
 }
 

@@ -114,6 +114,7 @@ struct NodeStatus {
   std::string misconfiguration;  // the setting in which it differs
   std::string disagreement;      // as the leader: in what the files of the voters differ; or empty
   bool superseded = false;       // see ns::AuthorityRecord
+  bool unused = false;           // neither its state nor its log has ever had a file or directory
   raft::EntryId state_durable;   // persisted state
   uint64_t log_bytes = 0;
   uint64_t snapshots_sent = 0, snapshots_installed = 0;
@@ -128,6 +129,11 @@ struct NodeStatus {
   bool counts() const {
     return phase == Phase::kRunning && raft.membership.formed() && !raft.recovering;
   }
+  // Returns whether this master must set its disk aside and start again on an empty one, because it
+  // has nothing to lose and keeps a recovered cluster from forming. It then stays down for
+  // kYieldPause, so that it does not learn the old record from a master that has yet to yield.
+  bool yields() const { return unused && raft.founder != NodeId{}; }
+  static constexpr Duration kYieldPause = 3 * kSecond;
 };
 
 // MakeNode (factory.h) returns the implementation that a Config asks for. One caller at a time.

@@ -435,6 +435,13 @@ Position Namespace::position() const { return impl_->state().position(); }
 
 uint64_t Namespace::state_hash() const { return impl_->state().state_hash; }
 
+bool Namespace::is_unused() const {
+  const CountersRecord& counters = impl_->state().counters;
+  const CountersRecord first;
+  return counters.lineage == first.lineage && recovery().state == RecoveryState::kNone &&
+         counters.next_inode == first.next_inode + impl_->state().namespaces.size();
+}
+
 std::optional<uint64_t> Namespace::cluster_version() const {
   if (impl_->state().is_new()) return std::nullopt;
   return limits().version;

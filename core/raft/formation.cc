@@ -30,6 +30,13 @@ Membership MakeRecord(std::vector<Member> members, EntryId first) {
           .members = std::move(members)};
 }
 
+bool FoundsAnotherCluster(const Member& from, const Hello& hello, const Membership& own) {
+  const EntryId brings = hello.formed.as_of_entry();
+  if (hello.formed.formed() || brings == EntryId{}) return false;
+  if (!own.formed() || !own.Includes(from.node) || hello.locked.cluster == own.cluster) return false;
+  return !own.Contains(from) || own.as_of_entry() != brings;
+}
+
 Formation::Formation(Member self, EntryId brings, std::vector<NodeId> initial_members)
     : self_(self), brings_(brings), initial_members_(std::move(initial_members)) {}
 

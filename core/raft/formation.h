@@ -63,6 +63,9 @@ class Formation {
   std::map<NodeId, Peer> peers_;
 };
 
+// Returns whether `from` brings entries with which `own`, a locked or formed record, does not begin.
+bool FoundsAnotherCluster(const Member& from, const Hello& hello, const Membership& own);
+
 // Returns the record of these members. The cluster begins with the entries up to `first`. The
 // cluster id is a hash of both, so every member computes the same one.
 Membership MakeRecord(std::vector<Member> members, EntryId first = {});

@@ -330,6 +330,7 @@ class Raft::Impl {
   Formation formation_;
   Micros hello_deadline_;
   NodeId rival_;  // see Status::rival
+  NodeId founder_;  // see Status::founder
 
   std::map<NodeId, Vote> votes_;
   bool campaign_transfer_ = false;
@@ -790,6 +791,7 @@ void Raft::Impl::ReadStatus(Status* out) const {
   status.disk_low = disk_low_;
   status.transferring = lead_ && lead_->transfer_to != NodeId{};
   status.removed = now.removed;
+  status.founder = founder_;
   status.rival = NodeId{};
   status.missing.clear();
   if (role_ == Role::kForming) {
@@ -847,6 +849,8 @@ void Raft::Impl::SendHello(NodeId to, bool answer) {
 }
 
 void Raft::Impl::OnHello(const Message& message, const Hello& hello) {
+  if (FoundsAnotherCluster(message.from, hello, formed() ? hard_.membership : hard_.locked))
+    founder_ = message.from.node;
   if (formed()) {
     const bool same_cluster = hello.formed.cluster == hard_.membership.cluster;
     const uint64_t revision = hello.formed.configuration.revision;

@@ -155,6 +155,9 @@ struct Status {
   // Forming: this node brings entries of an earlier cluster, but `rival` does so, too, or is a
   // member of another cluster. So none is formed until an operator decides. NodeId{}: none.
   NodeId rival;
+  // A member that brings entries for another cluster than the one that this node has locked or
+  // formed. That cluster cannot form while this node keeps its disk. NodeId{}: none was heard.
+  NodeId founder;
   std::vector<NodeId> missing;  // forming: members that this node has not heard yet
   Membership membership;
   std::vector<FollowerStatus> followers;  // leader only

@@ -24,6 +24,9 @@ class Daemon {
   virtual absl::Status fatal() const = 0;
   // Also after the loop: returns whether it has ended for good, and must not be started again.
   virtual bool retired() const { return false; }
+  // Also after the loop. If the result is set, the program destroys the daemon, calls the result,
+  // which may block, and starts a new daemon if it succeeds. A signal ends the process meanwhile.
+  virtual std::function<absl::Status()> TakeRestart() { return nullptr; }
   // Takes the settings that may change while the program runs: those for which Reloads is true.
   virtual absl::Status Reload() { return absl::OkStatus(); }
   virtual bool Reloads(std::string_view /*key*/) const { return false; }

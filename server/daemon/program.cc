@@ -37,6 +37,7 @@ constexpr int kEndSignals[] = {SIGTERM, SIGINT};
 constexpr int kFailed = 1;
 constexpr int kMisconfigured = 2;
 constexpr int kRetired = 3;
+constexpr int kRestart = -1;  // no exit code
 
 void LogAndAbort(const CheckFailure& failure) {
   spdlog::critical(Concat(failure.file, ":", failure.line, ": CHECK failed: ", failure.message));
@@ -132,8 +133,13 @@ int Serve(const Startup& startup, const KeyTable& keys, const Settings& settings
   StopHandlingSignals();
   const absl::Status fatal = daemon->fatal();
   const bool retired = daemon->retired();
+  const std::function<absl::Status()> before_restart = daemon->TakeRestart();
   daemon.reset();
   if (!fatal.ok()) return Fail("ended", fatal);
+  if (before_restart) {
+    const absl::Status done = before_restart();
+    return done.ok() ? kRestart : Fail("ended", done);
+  }
   spdlog::info("ended");
   return retired ? kRetired : 0;
 }
@@ -221,8 +227,10 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
     const absl::Status done = startup->perform(command_line->task, command_line->task_value);
     if (!done.ok()) code = Fail(Concat("--", command_line->task, " failed"), done);
   } else {
-    code = Serve(*startup, program.keys, *settings,
-                 [&] { return LoadSettings(*command_line, program.keys); });
+    do {
+      code = Serve(*startup, program.keys, *settings,
+                   [&] { return LoadSettings(*command_line, program.keys); });
+    } while (code == kRestart);
   }
   // Writes what is left of the log, as far as somebody takes it.
   spdlog::shutdown();

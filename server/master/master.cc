@@ -13,6 +13,7 @@
 #include "net/socket.h"
 #include "os/posix.h"
 #include "os/system_names.h"
+#include "server/master/admin/new_cluster.h"
 #include "server/master/config/key_classes.h"
 #include "server/master/config/namenode_config.h"
 #include "server/master/config/policy_config.h"
@@ -204,6 +205,7 @@ void Master::Start() {
     driver_->AcceptPlace();
     driver_->LogUpgrade();
     PublishStatus();
+    YieldToRecovery();
   });
   // An empty task starts the next loop iteration at once.
   loop_->AtIterationEnd([this] {
@@ -226,6 +228,19 @@ void Master::OnDiskSpace(bool low) {
   if (low) backups_->Cancel("the disk of the master is nearly full");
   if (driver_->audit() != nullptr) driver_->audit()->file().SetShortOfSpace(low);
   driver_->Deliver(node::DiskSpace{low});
+}
+
+void Master::YieldToRecovery() {
+  const node::NodeStatus status = driver_->status();
+  yields_ = !config_.joins && (status.yields() || (status.unused && meta_->IsRequested()));
+  if (yields_) loop_->Stop();
+}
+
+std::function<absl::Status()> Master::TakeRestart() {
+  if (!yields_ || driver_->draining()) return nullptr;
+  // The last iteration of the loop may have taken a write.
+  if (!driver_->status().unused) return [] { return absl::OkStatus(); };
+  return [meta = meta_]() mutable { return YieldDisk(std::move(meta)); };
 }
 
 void Master::PublishStatus() {

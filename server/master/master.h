@@ -45,6 +45,7 @@ class Master : public daemon::Daemon {
   void Drain() override;
   absl::Status fatal() const override { return driver_->fatal(); }
   bool retired() const override { return driver_->status().raft.removed; }
+  std::function<absl::Status()> TakeRestart() override;
   absl::Status Reload() override;
   bool Reloads(std::string_view key) const override;
 
@@ -63,6 +64,8 @@ class Master : public daemon::Daemon {
   absl::StatusOr<Config> ReadConfig() const;
   void OnForwarding(NodeId from, const Forwarding& message);
   void OnDiskSpace(bool low);
+  // Stops an unused master that is in the way of a recovery.
+  void YieldToRecovery();
   void PublishStatus();
   absl::Status ReloadPolicy();
   absl::Status ReloadLimits(const daemon::ConfigReader& reader);
@@ -77,7 +80,7 @@ class Master : public daemon::Daemon {
   DiskMonitor disk_;
   StatusPublisher status_;
   BlockCensus census_;
-  std::unique_ptr<storage::MetaDirectory> meta_;
+  std::shared_ptr<storage::MetaDirectory> meta_;
   std::unique_ptr<NodeDriver> driver_;
   std::optional<Backups> backups_;
   std::optional<TrashService> trash_;  // unset if the trash is off
@@ -96,6 +99,7 @@ class Master : public daemon::Daemon {
   std::unique_ptr<rpc::IpcPorts> ipc_server_;
   const std::shared_ptr<webhdfs::Redirector> redirector_ = std::make_shared<webhdfs::Redirector>();
   std::unique_ptr<net::StatusServer> status_server_;
+  bool yields_ = false;
 };
 
 }  // namespace jfs::master

@@ -72,8 +72,10 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
       .start = [config](net::EventLoop* loop) { return StartMaster(config, loop); },
       .perform =
           [config](const std::string& task, const std::string& value) {
-            if (task == kRestore) return Restore(config, value);
-            return task == kRescue ? Rescue(config) : AcceptMove(config);
+            if (task != kRestore && task != kRescue) return AcceptMove(config);
+            JFS_RETURN_IF_ERROR(task == kRestore ? Restore(config, value) : Rescue(config));
+            SayHowToStart(config);
+            return absl::OkStatus();
           },
       .warnings = warnings,
       .misleading = idle.misleading,

@@ -343,6 +343,21 @@ void Deployment::Stepped(NodeId node, const Master& master, const node::Output& 
   heartbeats_.at(node).OnStep();
   ports_.OnStep(node);
   CheckCost(process(node));
+  if (master.status().yields()) YieldSoon(node);
+}
+
+void Deployment::YieldSoon(NodeId node) {
+  // A real master looks once a second.
+  const Duration delay =
+      world_->Between(Stream::kNemesis, DecisionKey::Of(5005, node.value, process(node).run()), 1,
+                      kSecond);
+  world_->After(delay, [this, node, run = process(node).run()] {
+    Process& master = process(node);
+    if (!master.running() || master.run() != run || !master.status().yields()) return;
+    if (!may_yield_) Violate("stopped", Concat(master.name(), " gives up a disk that is in use"));
+    Crash(node, node::NodeStatus::kYieldPause);
+    master.LoseDisks(DisksLost::kBoth);
+  });
 }
 
 size_t Deployment::CountErrors(std::string_view words) const {

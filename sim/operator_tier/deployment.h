@@ -50,6 +50,8 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   void ContinueHistory(CommittedHistory* history);
   // Prepares a master's disks for a new cluster. REQUIRES: no master runs.
   void Rescue(Process* founder);
+  // Only while this is set may a master give up its disk for a recovery.
+  void set_may_yield(bool may) { may_yield_ = may; }
   // Returns null if the run has abandoned the model.
   CommittedHistory* history() const {
     return histories_->abandoned() ? nullptr : &oracle_->history();
@@ -147,6 +149,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   Process& process(NodeId node) const { return *masters_[node.value - 1]; }
   // Throws a Violation if its last step has read too many rows.
   void CheckCost(const Process& master);
+  void YieldSoon(NodeId node);
 
   bool Listening(NodeId node) const override { return process(node).running(); }
   node::PeerHello Hello(NodeId from, NodeId to, node::Lane lane) const override;
@@ -185,7 +188,7 @@ class Deployment final : public MasterGroup, private ProcessHost, private Networ
   std::set<std::string, std::less<>> excluded_;
   std::map<NodeId, uint64_t> commands_applied_;  // before this step
   MirrorService* service_ = nullptr;
-  bool mirror_link_ = true;
+  bool mirror_link_ = true, may_yield_ = false;
   std::set<NodeId> unidentified_;  // have started while the directory was not mounted
   int32_t last_call_ = 0;
 };

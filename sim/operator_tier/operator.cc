@@ -142,7 +142,8 @@ std::vector<Procedure> ListProcedures(const Situation& situation) {
           {"go back amid rewrites", bucket, &GoBackAmidRewrites},
           {"fill the mirror's store", bucket && plain_store, &FillMirrorStore},
           {"lose all servers", mirror, &LoseAllServers},
-          {"roll back under a capture", mirror || original, &RollBackUnderCapture}};
+          {"roll back under a capture", mirror || original, &RollBackUnderCapture},
+          {"recover masters that run", mirror, &RecoverRunningMasters}};
 }
 
 uint64_t NumberOf(void (*perform)(Installation*)) {

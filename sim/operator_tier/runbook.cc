@@ -232,8 +232,9 @@ void Runbook::CheckLoaded(const CommittedHistory* history) const {
   histories_.CheckRows("recovery", source.last, source.chain, history->MirroredRows());
 }
 
-Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& target) {
-  Deployment* const masters = AddMasters();
+Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& target,
+                             Deployment* masters) {
+  if (masters == nullptr) masters = AddMasters();
   kv::MemoryStore rows;
   if (const absl::Status loaded =
           LoadOffline(world_, DecisionKey::Of(5001, deployments_.size()), &mirror->service,
@@ -242,6 +243,9 @@ Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& targe
     world_->Trace("!op", MessageOf(loaded));
     return nullptr;
   }
+  if (masters->masters().back()->running())
+    masters->Crash(masters->masters().back()->id(), node::NodeStatus::kYieldPause);
+  masters->masters().back()->LoseDisks(DisksLost::kBoth);
   masters->masters().back()->state().Replace(rows.contents());
   if (masters->history() != nullptr) masters->history()->AdoptRows(rows.contents());
   CheckLoaded(masters->history());

@@ -52,10 +52,14 @@ class Runbook {
   Deployment* Install(Mirror* mirror);
   // Starts or restarts the masters as a cluster that keeps this mirror.
   void Restart(Deployment* masters, Mirror* mirror) const;
+  // They have empty disks, and do not run yet.
+  Deployment* AddMasters();
   // The first half of a recovery, or a clone. Returns null if the masters refuse the target.
   Deployment* Load(Mirror* mirror, const mirror::RecoveryTarget& target, bool clone = false);
   // The same with `nameraft recover`: the masters have a prepared disk, and do not run yet.
-  Deployment* Prepare(Mirror* mirror, const mirror::RecoveryTarget& target);
+  // Given `masters`, it replaces the disk of the last one, and the others keep running.
+  Deployment* Prepare(Mirror* mirror, const mirror::RecoveryTarget& target,
+                      Deployment* masters = nullptr);
   // The second half.
   void EnableWrites(Deployment* masters, Mirror* mirror) const;
   Backup BackUp(Deployment* masters);
@@ -73,7 +77,6 @@ class Runbook {
  private:
   // Unlike AddMirror, it never has a real store.
   Mirror* AddPlainMirror();
-  Deployment* AddMasters();
   void InjectFaultsEverySecond();
   void CheckLoaded(const CommittedHistory* history) const;
 

@@ -73,7 +73,7 @@ def test_before_it_is_decided_the_key_is_the_way_out(masters):
     """A new cluster that finds the mirror of another one has none that it could give up."""
     masters().start(UPLOAD).mirror("/mirrored").kill()
     group = masters().start(UPLOAD)
-    group.wait_for_status("belongs to another cluster", "if it is new, start it with ...async.ots.enabled=false")
+    group.wait_for_status("belongs to another cluster", "A new cluster needs another")
     group.expect(1, "jfs -metaDisable -force", "set ...async.ots.enabled to false on all masters")
     serves_without_mirror(group.restart(), "/a")
 

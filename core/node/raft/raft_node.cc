@@ -825,6 +825,16 @@ const raft::Entry* RaftNode::entry(raft::LogIndex index) const {
   return raft_ == nullptr ? nullptr : raft_->entry(index);
 }
 
+bool RaftNode::IsUnused(const raft::Status& raft) const {
+  if (!running() || !state()->is_unused() || raft.state_lost) return false;
+  if (config_.mirror.recovery || config_.mirror.whole()) return false;
+  // After a crash, the log can have acknowledged files that the state lacks.
+  for (raft::LogIndex index = raft.applied + 1; index <= raft.last_index; index = index + 1) {
+    if (entry(index) == nullptr || MayCreateFiles(*entry(index))) return false;
+  }
+  return true;
+}
+
 void RaftNode::ReadStatus(NodeStatus* status) const {
   if (raft_ == nullptr || state() == nullptr) *status = NodeStatus();
   status->phase = phase_;
@@ -845,6 +855,7 @@ void RaftNode::ReadStatus(NodeStatus* status) const {
   status->position = state()->position();
   status->state_hash = state()->state_hash();
   status->serving = serving();
+  status->unused = IsUnused(status->raft);
   status->superseded = IsSuperseded();
   status->rolled_back = status->serving && rollback_guard_.confirmed(status->raft.term);
 }

@@ -90,6 +90,8 @@ class RaftNode final : public Node {
   std::pair<NodeId, std::string> FindMisconfigured() const;
   // REQUIRES: there is a state.
   bool IsSuperseded() const { return state()->authority().superseded || mirror_.lost(); }
+  // See NodeStatus::unused. REQUIRES: there is a state.
+  bool IsUnused(const raft::Status& raft) const;
   void KeepSettings();
   // Ends a new master that could not lead, before it gets its vote.
   void CheckBeforePromotion();

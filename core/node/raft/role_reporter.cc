@@ -58,7 +58,10 @@ bool RoleReporter::Update(const StepContext& step) {
 }
 
 void RoleReporter::ReportFormation(Micros now, const raft::Status& raft, Output* out) {
-  if (raft.rival != last_rival_ && raft.rival != NodeId{}) {
+  // An unused master yields by itself in that time.
+  if (raft.rival != last_rival_) rival_report_ = now + 10 * kSecond;
+  if (raft.rival != NodeId{} && now >= rival_report_) {
+    rival_report_ = kNever;
     out->events.push_back(
         {Event::Severity::kError,
          absl::StrCat("this disk was prepared for a new cluster, but the disk of master ",

@@ -26,6 +26,7 @@ class RoleReporter {
  private:
   raft::RoleSummary last_;
   NodeId last_rival_;
+  Micros rival_report_ = kNever;
   Micros next_missing_report_;
 };
 

@@ -212,7 +212,7 @@ TEST(FounderTest, ALivingClusterGoesOnWithoutTheDiskThatWasTakenAway) {
   cluster.Kill(taken);
   ASSERT_TRUE(cluster.Found(taken).ok());
   cluster.Start(taken);
-  cluster.Run(10 * kSecond);
+  cluster.Run(15 * kSecond);
   EXPECT_EQ(cluster.Leader(), leader);
   EXPECT_TRUE(
       std::any_of(cluster.events().begin(), cluster.events().end(), [](const std::string& event) {

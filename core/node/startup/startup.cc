@@ -117,6 +117,15 @@ absl::Status RefuseOldLog() {
       absl::StrCat(kOldLog, ", which the state lacks. ", ns::kUpgradeAdvice));
 }
 
+bool MayCreateFiles(const raft::Entry& entry) {
+  if (entry.kind != raft::EntryKind::kCommand) return false;
+  const absl::StatusOr<ns::CommandBatch> batch = ns::DecodeCommandBatch(entry.payload.view());
+  return !batch.ok() || std::ranges::any_of(batch->commands, [](const ns::Command& command) {
+    const ns::Scope scope = ns::InfoOf(command.operation).scope;
+    return scope == ns::Scope::kNamespace || scope == ns::Scope::kRecovery;
+  });
+}
+
 absl::Status CheckNamespaceNames(const ns::Namespace& state,
                                  const std::vector<std::string>& configured) {
   std::set<ns::NamespaceId> named;

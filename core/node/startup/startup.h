@@ -51,6 +51,9 @@ inline constexpr char kOldLog[] = "the log begins with entries from before relea
 // Returns the FailedPrecondition that says so, and what to do.
 absl::Status RefuseOldLog();
 
+// Returns false if applying the entry cannot give a state its first file or directory.
+bool MayCreateFiles(const raft::Entry& entry);
+
 // Checks whether namespaces that are configured and do not exist may be created. Returns
 // FailedPrecondition if the configuration leaves out one that exists. Then a name was probably
 // changed by mistake. To make a new namespace would hide the files behind an empty tree.

@@ -18,6 +18,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/node/node.h"
 #include "core/node/startup/applied_row.h"
 #include "core/node/startup/founding.h"
 #include "core/ns/namespace.h"
@@ -41,6 +42,7 @@ constexpr uint64_t kCheckpoint = 1;
 // The progress is logged in so many steps, if there is that much to copy.
 constexpr uint64_t kSteps = 10;
 constexpr uint64_t kShownBytes = uint64_t{256} << 20;
+constexpr absl::Duration kPollInterval = absl::Milliseconds(100);
 
 std::string TimeText(WallMillis time) {
   return absl::FormatTime("%Y-%m-%d %H:%M:%S UTC",
@@ -107,15 +109,8 @@ absl::Status Describe(kv::StateStore* store) {
   return absl::OkStatus();
 }
 
-void SayHowToStart(const Config& config) {
-  spdlog::info(config.masters.size() == 1
-                   ? "next, start this master and the data servers, and check 'nameraft status'"
-                   : "next, run 'nameraft master reset' on each other master whose directory is "
-                     "not empty, and start all masters");
-}
-
 // `missing` says what the new cluster lacks; empty: nothing.
-void Conclude(const Config& config, const node::Founding& founding, const std::string& missing) {
+void Conclude(const node::Founding& founding, const std::string& missing) {
   if (founding.replayed > 0) {
     spdlog::info(Concat("the log has ", founding.replayed, " entries more"));
   }
@@ -123,7 +118,6 @@ void Conclude(const Config& config, const node::Founding& founding, const std::s
   if (!missing.empty()) spdlog::warn(missing);
   spdlog::info(Concat("this disk is prepared: the new cluster begins with everything up to entry ",
                       founding.last.index.value, " of term ", founding.last.term.value));
-  SayHowToStart(config);
   spdlog::info(
       "the new cluster is a guest in the block store: it deletes only objects that it has written "
       "itself. If it replaces the old cluster, run 'nameraft store claim' when it serves; in a "
@@ -214,13 +208,30 @@ absl::Status FoundOnState(const Config& config, const MetaDirectory& meta,
   return absl::OkStatus();
 }
 
+// Repeats `attempt` while another process has the lock that it needs, for about `patience`.
+template <typename Attempt>
+auto AwaitLock(absl::Duration patience, Attempt attempt) {
+  for (absl::Duration waited;; waited += kPollInterval) {
+    auto result = attempt();
+    if (!absl::IsUnavailable(result.status()) || waited >= patience) return result;
+    absl::SleepFor(kPollInterval);
+  }
+}
+
 absl::StatusOr<node::Founding> FillEmptyDisk(
     const Config& config, absl::FunctionRef<absl::Status(storage::StateDirectory*)> fill) {
   JFS_RETURN_IF_ERROR(CheckBackend(config));
   JFS_RETURN_IF_ERROR(CheckUser(config));
-  JFS_ASSIGN_OR_RETURN(
-      const std::unique_ptr<MetaDirectory> meta,
-      MetaDirectory::Open(config.meta_dir, config.self, MetaDirectory::Use::kRestore));
+  const auto open = [&] {
+    return MetaDirectory::Open(config.meta_dir, config.self, MetaDirectory::Use::kRestore);
+  };
+  // A master locks the request's file for a moment when it looks at it.
+  const absl::StatusOr<os::UniqueFd> request =
+      AwaitLock(absl::Seconds(1), [&] { return MetaDirectory(config.meta_dir).Request(); });
+  // Open says more about a directory that is missing or cannot be written.
+  if (absl::IsUnavailable(request.status())) return request.status();
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<MetaDirectory> meta,
+                       AwaitLock(absl::Seconds(15), open));
   node::Founding founding;
   JFS_RETURN_IF_ERROR(meta->Restore([&] { return FoundOnState(config, *meta, fill, &founding); }));
   return founding;
@@ -273,7 +284,7 @@ absl::Status Rescue(const Config& config) {
   if (meta->copied())
     spdlog::warn("the disk still counts as a copy, until the other masters admit it");
   // One master alone has had everything, unless its cluster had others.
-  Conclude(config, founding,
+  Conclude(founding,
            config.masters.size() == 1 && kept == NodeId{}
                ? ""
                : "the last changes may be missing: those that the other masters had, and this one "
@@ -302,7 +313,7 @@ absl::Status Restore(const Config& config, const std::string& backup) {
     return state->Flush().status();
   };
   JFS_ASSIGN_OR_RETURN(const node::Founding founding, FillEmptyDisk(config, copy));
-  Conclude(config, founding, Concat("changes after ", TimeText(manifest.taken), " are missing"));
+  Conclude(founding, Concat("changes after ", TimeText(manifest.taken), " are missing"));
   return absl::OkStatus();
 }
 
@@ -314,7 +325,6 @@ absl::Status RestoreLoaded(const Config& config,
   };
   JFS_RETURN_IF_ERROR(FillEmptyDisk(config, fill).status());
   spdlog::info("this disk is prepared");
-  SayHowToStart(config);
   return absl::OkStatus();
 }
 
@@ -322,6 +332,29 @@ absl::StatusOr<std::string> SetDiskAside(const Config& config) {
   JFS_RETURN_IF_ERROR(CheckUser(config));
   return MetaDirectory(config.meta_dir)
       .SetAside(absl::FormatTime("%Y%m%dT%H%M%E3SZ", absl::Now(), absl::UTCTimeZone()));
+}
+
+absl::Status YieldDisk(std::shared_ptr<MetaDirectory> meta) {
+  JFS_ASSIGN_OR_RETURN(const std::string aside, meta->SetAside("unused"));
+  const MetaDirectory unlocked(meta->path());
+  meta.reset();
+  spdlog::warn(Concat("this master has never had a file, and yields to a recovery. Its log and "
+                      "state are in ",
+                      aside));
+  absl::SleepFor(absl::Microseconds(node::NodeStatus::kYieldPause));
+  for (uint64_t polls = 0; unlocked.IsRequested() || unlocked.IsRestoring(); ++polls) {
+    if (polls % 300 == 0)
+      spdlog::warn("waiting for 'nameraft recover' on this machine. If it has failed, repeat it");
+    absl::SleepFor(kPollInterval);
+  }
+  return absl::OkStatus();
+}
+
+void SayHowToStart(const Config& config) {
+  spdlog::info(config.masters.size() == 1
+                   ? "next, start this master and the data servers, and check 'nameraft status'"
+                   : "next, run 'nameraft master reset' on each other master whose directory is "
+                     "not empty, and start all masters");
 }
 
 }  // namespace jfs::master

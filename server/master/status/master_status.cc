@@ -68,6 +68,7 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
     AddField(master, "revision", revision);
   }
   if (status.raft.disk_low) AddField(master, "disk_low", 1);
+  if (status.unused) AddField(master, "unused", 1);
   if (status.rolled_back) AddField(master, "rolled_back", 1);
   if (status.superseded) AddField(master, "superseded", 1);
   if (!status.disagreement.empty()) AddField(master, "disagreement", status.disagreement);

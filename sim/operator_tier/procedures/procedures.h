@@ -72,6 +72,7 @@ void RollDisksBack(Installation* in);
 void RollBackUnderCapture(Installation* in);
 void StartCopiedDisks(Installation* in);
 void StartEmptyMasters(Installation* in);
+void RecoverRunningMasters(Installation* in);
 
 }  // namespace jfs::sim
 

@@ -67,6 +67,41 @@ void Recover(Installation* in) {
   in->dice.Percent(50) ? RecoverByCommand(in, {}) : in->Promote(in->book.Load(in->mirror, {}));
 }
 
+// systemd has started the masters on empty disks before the operator arrives.
+void RecoverRunningMasters(Installation* in) {
+  in->LoseMasters();
+  Deployment* const masters = in->book.AddMasters();
+  masters->AbandonModel();
+  masters->set_may_yield(true);
+  const auto prepare = [&] { return in->book.Prepare(in->mirror, {}, masters) != nullptr; };
+  const auto recover = [&] {
+    if (in->faults.Retry(prepare)) return;
+    Sleep(60 * kSecond);
+    if (!in->faults.Retry(prepare)) Violate("procedure", "nameraft recover fails");
+  };
+  if (masters->masters().size() > 1 && in->Slips(" after they have served")) {
+    in->book.Restart(masters, in->book.AddMirror());
+    in->faults.Await("a write", [&] { return masters->Do<ns::Truth>(ns::Mkdirs{"/used"}).ok(); });
+    // One of the others has the write, perhaps only in its log, and must keep it.
+    masters->CutPower();
+    recover();
+    masters->Start();
+    Sleep(40 * kSecond);
+    if (masters->masters().back()->status().raft.membership.formed())
+      Violate("split-brain", "masters with an acknowledged write have yielded to a recovery");
+    masters->CutPower();
+    return RecoverByCommand(in, {});
+  }
+  masters->Configure(in->mirror->config, &in->mirror->service);
+  masters->Start();
+  in->rack->ConnectTo(masters);
+  Sleep(in->dice.Between(0, 20 * kSecond));
+  recover();
+  in->faults.Await("the recovered cluster", [&] { return masters->leader() != nullptr; });
+  in->PromotePrepared(masters);
+  masters->set_may_yield(false);
+}
+
 void RecoverWithLag(Installation* in) {
   const FileRecords mirrored = in->users.files();
   in->cluster->SetMirrorLink(false);
