@@ -14,7 +14,7 @@ import shutil
 
 from machines import ROOT, Failure, Network, expect, find_mirror, make_debian, run, wait_for, workspace
 
-MASTERS = ["emr-header-1", "emr-header-2", "emr-header-3"]
+MASTERS = ["m1", "m2", "m3"]
 WORKER = "emr-worker-1"
 # What apt and dpkg say about other packages and about their progress.
 NOISE = re.compile(r"(Reading |Building |Get:|Selecting |\(Reading |Preparing |Processing |Need to |After this |debconf: |"
@@ -28,7 +28,7 @@ def read_commands(heading):
         section = page.read().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     # The machines have no bucket, so they do what the page says about a trial.
     trial = "store.uri=file:///var/lib/jfs/blocks\n" if heading == "Set up a data server" else ""
-    return section.split("```\n")[1].replace("store.uri=s3://BUCKET/DIRECTORY\n", trial)
+    return re.sub(r"^(store\..*\n)+", trial, section.split("```\n")[1], flags=re.MULTILINE)
 
 
 def do(machine, script, status=0):
