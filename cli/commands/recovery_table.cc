@@ -163,7 +163,8 @@ std::vector<Subcommand> RecoveryCommands() {
        }},
       {"recover", "", "--from mirror",
        "Recovers a cluster from its mirror, its last disk or a backup.\n"
-       "Without --from, lists the sources. Otherwise run it on one master, as the master's user. Masters "
+       "Without --from, lists the sources. Otherwise run it on one master, as the master's user. "
+       "Masters "
        "that have never had a file can keep running; stop and reset all others first.",
        DeclareRecover, Subcommand::Flags::kOfFile},
       {"master reset", "", "--conf cluster.cfg",

@@ -66,14 +66,16 @@ absl::Status RecoverFromMirror(const ServiceFlags& flags, const daemon::Settings
 }
 
 absl::Status RecoverCluster(const ServiceFlags& flags, const daemon::Settings& settings,
-                         const RecoverOptions& options) {
+                            const RecoverOptions& options) {
   JFS_ASSIGN_OR_RETURN(const master::Config config, ConfigureLocalMaster(settings));
-  JFS_ASSIGN_OR_RETURN(const std::vector<net::HostPort> stopped, CheckMastersAreUnused(config));
+  JFS_ASSIGN_OR_RETURN(std::vector<net::HostPort> stopped, CheckMastersAreUnused(config));
   spdlog::set_level(spdlog::level::info);
   JFS_RETURN_IF_ERROR(options.from == kFromMirror
                           ? RecoverFromMirror(flags, settings, config, options.at)
                       : options.from == kFromDisk ? master::Rescue(config)
                                                   : master::Restore(config, options.from));
+  // A master that has yielded to an earlier attempt has been waiting with its ports closed.
+  if (master::HasYielded(config)) std::erase_if(stopped, StartsSoon);
   if (stopped.size() == config.all_rpc_addresses.size()) {
     master::SayHowToStart(config);
   } else if (!stopped.empty()) {
@@ -91,9 +93,9 @@ int ListSources(const ServiceFlags& flags, const daemon::Settings& settings) {
   const int code =
       PrintSources({ExamineMirror(flags, settings), ExamineDisk(settings)}, flags.json);
   if (flags.json) return code;
-  std::cout
-      << "\nIf a majority of the masters have their old disks, just start all masters. Otherwise run\n"
-         "on one of them: nameraft recover --from mirror|disk|BACKUP_DIRECTORY\n";
+  std::cout << "\nIf a majority of the masters have their old disks, just start all masters. "
+               "Otherwise run\n"
+               "on one of them: nameraft recover --from mirror|disk|BACKUP_DIRECTORY\n";
   return code;
 }
 

@@ -5,6 +5,7 @@
 
 #include "cli/admin/ask_masters.h"
 #include "core/base/concat.h"
+#include "core/node/node.h"
 #include "net/event_loop.h"
 #include "net/security/kerberos.h"
 #include "os/system_names.h"
@@ -13,6 +14,8 @@ namespace jfs::cli {
 namespace {
 
 using Status = ::jfs::jindo::MetaStatusResponseProto;
+
+constexpr absl::Duration kPollInterval = absl::Milliseconds(200);
 
 Result<Status> AskAsMaster(const master::Config& config, const net::HostPort& address) {
   rpc::IpcClient::Options options{.addresses = {address}, .user = os::ProcessUser()};
@@ -43,9 +46,9 @@ absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::C
     }
     const Result<Status> status = AskAsMaster(config, address);
     if (!status.ok()) {
-      return absl::FailedPreconditionError(
-          Concat("the master at ", address.ToString(), " does not say whether it has files (",
-                 status.failure().message, "). Stop it first"));
+      return absl::FailedPreconditionError(Concat("the master at ", address.ToString(),
+                                                  " does not say whether it has files (",
+                                                  status.failure().message, "). Stop it first"));
     }
     if (OwnFieldOf(*status, "unused") != "1") {
       return absl::FailedPreconditionError(
@@ -57,9 +60,17 @@ absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::C
   return stopped;
 }
 
+bool StartsSoon(const net::HostPort& address) {
+  const Micros deadline = net::EventLoop::Now() + 2 * node::NodeStatus::kYieldPause;
+  for (; net::EventLoop::Now() < deadline; absl::SleepFor(kPollInterval)) {
+    if (ProbeMaster(address, kAskTimeout).ok()) return true;
+  }
+  return false;
+}
+
 absl::Status AwaitRecoveredLeader(const master::Config& config, Duration timeout) {
   const Micros deadline = net::EventLoop::Now() + timeout;
-  for (; net::EventLoop::Now() < deadline; absl::SleepFor(absl::Milliseconds(200))) {
+  for (; net::EventLoop::Now() < deadline; absl::SleepFor(kPollInterval)) {
     for (const net::HostPort& address : config.all_rpc_addresses) {
       if (!ProbeMaster(address, kAskTimeout).ok()) continue;
       const Result<Status> status = AskAsMaster(config, address);

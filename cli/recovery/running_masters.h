@@ -16,6 +16,9 @@ namespace jfs::cli {
 // does not say that it is unused: it may have changes that the source of the recovery lacks.
 absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::Config& config);
 
+// Returns whether a master listens at `address` within the pause of one that has yielded.
+bool StartsSoon(const net::HostPort& address);
+
 // Waits until a master serves the recovered state. DeadlineExceeded after `timeout`.
 absl::Status AwaitRecoveredLeader(const master::Config& config, Duration timeout);
 

@@ -38,8 +38,9 @@ class MetaLayout {
   // Returns whether a Restore has begun and not succeeded.
   bool IsRestoring() const;
   // Empties the directory of a stopped master, which may be a mount point, by moving its content
-  // into the subdirectory set-aside-SUFFIX, which replaces one of that name. Returns the path of that, or an empty one if there was
-  // nothing. If it is interrupted, nothing opens the directory until it is repeated.
+  // into the subdirectory set-aside-SUFFIX, which replaces one of that name. Returns the path of
+  // that, or an empty one if there was nothing. If it is interrupted, nothing opens the directory
+  // until it is repeated.
   absl::StatusOr<std::string> SetAside(const std::string& suffix);
 
   // Locks the directory, and checks that it belongs to `node`, unless it keeps a number. An empty

@@ -215,10 +215,12 @@ TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optiona
   }
   TakeOver take = Check(writer, *fence, end, own);
   if (take.kind != TakeOver::Kind::kRefused || take.advised) return take;
-  const bool is_new = !writer.claim.has_value() && end.last == 0 && fence->cluster != writer.cluster;
-  take.problem += is_new ? Concat(" To recover that cluster, run 'nameraft recover --from mirror' on "
-                                  "one master. A new cluster needs ",
-                                  terms.elsewhere, ".")
+  const bool is_new =
+      !writer.claim.has_value() && end.last == 0 && fence->cluster != writer.cluster;
+  take.problem += is_new ? Concat(
+                               " To recover that cluster, run 'nameraft recover --from mirror' on "
+                               "one master. A new cluster needs ",
+                               terms.elsewhere, ".")
                          : Concat(" ", WaysOut(terms, still_claims));
   return take;
 }

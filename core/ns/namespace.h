@@ -90,7 +90,8 @@ class Namespace {
   // Returns nothing if no entry has been applied yet: the first one sets it.
   std::optional<uint64_t> cluster_version() const;
   bool is_new() const { return !cluster_version().has_value(); }
-  // Returns whether it has never had a file or a directory besides the roots, nor begun to load any.
+  // Returns whether it has never had a file or a directory besides the roots, nor begun to load
+  // any.
   bool is_unused() const;
 
   using Totals = TreeTotals;

@@ -33,7 +33,8 @@ Membership MakeRecord(std::vector<Member> members, EntryId first) {
 bool FoundsAnotherCluster(const Member& from, const Hello& hello, const Membership& own) {
   const EntryId brings = hello.formed.as_of_entry();
   if (hello.formed.formed() || brings == EntryId{}) return false;
-  if (!own.formed() || !own.Includes(from.node) || hello.locked.cluster == own.cluster) return false;
+  if (!own.formed() || !own.Includes(from.node) || hello.locked.cluster == own.cluster)
+    return false;
   return !own.Contains(from) || own.as_of_entry() != brings;
 }
 

@@ -63,7 +63,8 @@ class Formation {
   std::map<NodeId, Peer> peers_;
 };
 
-// Returns whether `from` brings entries with which `own`, a locked or formed record, does not begin.
+// Returns whether `from` brings entries with which `own`, a locked or formed record, does not
+// begin.
 bool FoundsAnotherCluster(const Member& from, const Hello& hello, const Membership& own);
 
 // Returns the record of these members. The cluster begins with the entries up to `first`. The

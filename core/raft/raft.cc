@@ -329,7 +329,7 @@ class Raft::Impl {
 
   Formation formation_;
   Micros hello_deadline_;
-  NodeId rival_;  // see Status::rival
+  NodeId rival_;    // see Status::rival
   NodeId founder_;  // see Status::founder
 
   std::map<NodeId, Vote> votes_;

@@ -348,9 +348,8 @@ void Deployment::Stepped(NodeId node, const Master& master, const node::Output& 
 
 void Deployment::YieldSoon(NodeId node) {
   // A real master looks once a second.
-  const Duration delay =
-      world_->Between(Stream::kNemesis, DecisionKey::Of(5005, node.value, process(node).run()), 1,
-                      kSecond);
+  const Duration delay = world_->Between(
+      Stream::kNemesis, DecisionKey::Of(5005, node.value, process(node).run()), 1, kSecond);
   world_->After(delay, [this, node, run = process(node).run()] {
     Process& master = process(node);
     if (!master.running() || master.run() != run || !master.status().yields()) return;

@@ -97,6 +97,44 @@ def test_recover_from_tablestore(check, nameraft, cluster, work):
     check.succeeds("the mirror goes on", nameraft("mirror", "verify", "--conf", cluster.conf))
 
 
+@pytest.mark.parametrize("source", ["mirror", "backup", "disk"])
+def test_recovery_is_one_command_while_empty_masters_run(check, nameraft, cluster, kdc, work, source):
+    """With Kerberos, the master's user has its keytab, but no ticket."""
+    start = (lambda *settings, **options: kdc.secure(cluster, *settings, **options)) if source == "mirror" else cluster.start
+    start("namespace.mirror.seal-after-ms=1s", data_servers=1, flags=["--mirror-dir"] if source == "mirror" else [])
+    file = random_file(work / "file", 300_000)
+    cluster.fs("-put", file, "/file").must()
+    if source == "mirror":
+        cluster.wait_for_synced(120)
+    elif source == "backup":
+        nameraft("backup", source := work / "backup", "--conf", cluster.conf).must()
+    recover = lambda *flags: nameraft("recover", "--from", source, "--conf", cluster.conf, *flags, env={"KRB5CCNAME": "MEMORY:none"})
+    check.prints("masters that have files", "may have files", recover())
+
+    masters = cluster.files.masters()
+    for number, master in enumerate(masters, 1):
+        master.kill()
+        if (source, number) != ("disk", 1):
+            shutil.rmtree(cluster.directory / f"master-{number}")
+            (cluster.directory / f"master-{number}").mkdir()
+    for master in masters:
+        master.start()
+    wait_for("their first cluster", lambda: cluster.jfs("-metaStatus", "-detail").out.count("unused=1") == (2 if source == "disk" else 3))
+    if source == "disk":
+        masters[0].kill()
+        check.prints("the recovery", "next, start the master at", recover())
+        masters[0].start()
+    else:
+        if source == "mirror":
+            wait_for("one remedy", lambda: "run 'nameraft recover --from mirror' on one master" in cluster.jfs("-report").out)
+            check.that("a wrong moment", not recover("--at", "9:9").ok)
+        check.prints("the recovery", "the recovered cluster has a leader", recover())
+    wait_for("the cluster", lambda: cluster.jfs("-report").ok and cluster.jfs("-metaStatus").ok, 120)
+    check.reads("the file", cluster.fs("-cat", "/file"), file)
+    check.succeeds("a write", cluster.fs("-put", file, "/next"))
+    check.that("no master has ended", all(master.running() for master in masters))
+
+
 def test_a_secured_cluster(check, nameraft, cluster, kdc, work, port):
     kdc.secure(cluster, data_servers=1, flags=["--mirror-dir"])
     file, whole, bare = random_file(work / "file", 1000), work / "whole.cfg", work / "bare.cfg"

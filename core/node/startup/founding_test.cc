@@ -177,6 +177,35 @@ TEST(FounderTest, ABackupBecomesACluster) {
   }
 }
 
+TEST(FounderTest, OnlyMastersThatNeverHadAFileYield) {
+  Cluster lost(1);
+  ASSERT_TRUE(Succeeded(lost.Call(lost.AwaitLeader(), ns::Mkdirs{.path = "/kept"})));
+  for (const bool used : {false, true}) {
+    Cluster cluster(3);
+    const size_t leader = cluster.AwaitLeader();
+    // Not even a file that is gone, and that only the log has after a crash.
+    if (used) {
+      ASSERT_TRUE(Succeeded(cluster.Call(leader, ns::Mkdirs{.path = "/a"})));
+      ASSERT_TRUE(Succeeded(cluster.Call(leader, ns::Delete{.path = "/a"})));
+    }
+    cluster.Run(kSecond);
+    EXPECT_EQ(cluster.node(1).status().unused, !used);
+    EXPECT_FALSE(cluster.node(1).status().yields());
+    cluster.Wipe(0);
+    cluster.Kill(1);
+    cluster.Kill(2);
+    *cluster.machine(1).store = kv::MemoryStore();
+    *cluster.machine(0).store = kv::MemoryStore(lost.machine(0).store->contents());
+    ASSERT_TRUE(cluster.Found(0).ok());
+    cluster.Start(0);
+    cluster.Start(1);
+    cluster.Run(5 * kSecond);
+    EXPECT_FALSE(cluster.node(0).status().yields());
+    EXPECT_EQ(cluster.node(1).status().raft.founder, NodeId(1));
+    EXPECT_EQ(cluster.node(1).status().yields(), !used);
+  }
+}
+
 // Then its state is all that the master knows. If it named the lost cluster, the others would
 // refuse the master for ever.
 TEST(FounderTest, TheFirstMasterCanLoseItsLogSoon) {

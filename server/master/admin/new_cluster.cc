@@ -338,9 +338,10 @@ absl::Status YieldDisk(std::shared_ptr<MetaDirectory> meta) {
   JFS_ASSIGN_OR_RETURN(const std::string aside, meta->SetAside("unused"));
   const MetaDirectory unlocked(meta->path());
   meta.reset();
-  spdlog::warn(Concat("this master has never had a file, and yields to a recovery. Its log and "
-                      "state are in ",
-                      aside));
+  spdlog::warn(
+      Concat("this master has never had a file, and yields to a recovery. Its log and "
+             "state are in ",
+             aside));
   absl::SleepFor(absl::Microseconds(node::NodeStatus::kYieldPause));
   for (uint64_t polls = 0; unlocked.IsRequested() || unlocked.IsRestoring(); ++polls) {
     if (polls % 300 == 0)
@@ -348,6 +349,10 @@ absl::Status YieldDisk(std::shared_ptr<MetaDirectory> meta) {
     absl::SleepFor(kPollInterval);
   }
   return absl::OkStatus();
+}
+
+bool HasYielded(const Config& config) {
+  return access(JoinPath(config.meta_dir, "set-aside-unused").c_str(), F_OK) == 0;
 }
 
 void SayHowToStart(const Config& config) {

@@ -19,14 +19,14 @@
 // this one. The tasks write what they find and what they do to the log of the process.
 namespace jfs::master {
 
-// Begins with what is on the disk of this stopped master. Use it if the other disks are lost. If it is
-// interrupted, the disk is as before, or prepared. Returns DataLoss if the state is corrupt, and
+// Begins with what is on the disk of this stopped master. Use it if the other disks are lost. If it
+// is interrupted, the disk is as before, or prepared. Returns DataLoss if the state is corrupt, and
 // FailedPrecondition if the disk has nothing to begin with.
 absl::Status Rescue(const Config& config);
 
-// Begins with the backup in the directory `backup`. The meta directory must be empty, or that of an unused master that runs. If it is
-// interrupted, repeat it: until it has finished, no master starts on the meta directory. Returns
-// DataLoss if the backup is corrupt.
+// Begins with the backup in the directory `backup`. The meta directory must be empty, or that of an
+// unused master that runs. If it is interrupted, repeat it: until it has finished, no master starts
+// on the meta directory. Returns DataLoss if the backup is corrupt.
 absl::Status Restore(const Config& config, const std::string& backup);
 
 // Likewise, with what `load` writes into the empty state: see load_mirror.h.
@@ -39,6 +39,8 @@ absl::StatusOr<std::string> SetDiskAside(const Config& config);
 // Sets the directory of an unused master aside, unlocks it, and returns when the master may start
 // again: after a restore into the directory has finished, if there is one.
 absl::Status YieldDisk(std::shared_ptr<storage::MetaDirectory> meta);
+// Returns whether that has ever happened to this meta directory.
+bool HasYielded(const Config& config);
 
 // Logs which masters must be reset or started after a task has succeeded.
 void SayHowToStart(const Config& config);
