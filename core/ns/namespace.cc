@@ -12,6 +12,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/api/codec.h"
 #include "core/ns/api/error_text.h"
+#include "core/ns/api/restore_staging.h"
 #include "core/ns/api/schedule_time.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
@@ -156,6 +157,26 @@ const Caller& EffectiveCaller(const State& state, const Caller& caller,
 }
 
 template <typename Op>
+bool IsRestoring(const Op& op) {
+  if constexpr (std::is_same_v<Op, Rename2>) {
+    return op.target.find(kRestoringPrefix) != std::string::npos;
+  } else if constexpr (std::is_same_v<Op, Mkdirs> || std::is_same_v<Op, AddBlock> ||
+                       std::is_same_v<Op, SetXAttr>) {
+    return op.path.find(kRestoringPrefix) != std::string::npos;
+  } else {
+    return false;
+  }
+}
+
+SetLimits LiftForRestore(SetLimits limits) {
+  limits.max_path_characters = limits.max_path_depth = UINT32_MAX;
+  limits.max_directory_items = limits.max_blocks_per_file = UINT32_MAX;
+  limits.site.max_xattrs = UINT32_MAX;
+  limits.site.max_xattr_bytes = 32768;  // the most that any configuration allows
+  return limits;
+}
+
+template <typename Op>
 absl::StatusOr<Reply> ExecuteInNamespace(Transaction* tx, const Command& command, const Op& op) {
   std::optional<Caller> copy;
   const Caller& caller = HasFlag(Op::kInfo.needs, Needs::kPermissionCheck)
@@ -170,7 +191,13 @@ absl::StatusOr<Reply> ExecuteInNamespace(Transaction* tx, const Command& command
   if (root == nullptr) return Refuse(Code::kNoSuchNamespace, {std::to_string(command.ns)});
   if (tx->state().IsMigrating(root) && !IsAllowedInMigration(caller, command.operation))
     return Refuse(Code::kMigrating, {tx->state().migration.record().source});
-  return Execute(tx, CallContext{caller, root}, op);
+  if (!command.caller.superuser || !tx->state().HasVersion(kVersion050) || !IsRestoring(op))
+    return Execute(tx, CallContext{caller, root}, op);
+  const SetLimits lifted = LiftForRestore(tx->limits());
+  tx->set_lifted_limits(&lifted);
+  absl::StatusOr<Reply> reply = Execute(tx, CallContext{caller, root}, op);
+  tx->set_lifted_limits(nullptr);
+  return reply;
 }
 
 absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {

@@ -6,6 +6,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/encryption.h"
+#include "core/ns/api/restore_staging.h"
 
 namespace jfs::restore {
 namespace {
@@ -44,7 +45,7 @@ absl::Status WriteCommonAttributes(Client* client, const auto& record, const aut
 absl::StatusOr<Counts> WriteFile(Client* client, const OldInode& old, const std::string& scratch,
                                  const std::string& path) {
   const ns::FileRecord& file = *old.file;
-  const std::string partial = Concat(scratch, "/", file.id);
+  const std::string partial = Concat(scratch, ns::kRestoringPrefix, file.id);
   FileCopy copy{partial, file.replication, file.block_size, std::nullopt, file.id, old.blocks};
   for (const ns::XAttr& xattr : old.xattrs) {
     if (xattr.name != ns::EdekXAttrName()) continue;

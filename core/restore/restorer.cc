@@ -11,13 +11,15 @@
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
 #include "core/ns/api/encryption.h"
+#include "core/ns/api/restore_staging.h"
 #include "core/restore/inode_writer.h"
 
 namespace jfs::restore {
 namespace {
 
 // The entries of the staging directory: the tree, and the files that are being written.
-constexpr std::string_view kTree = "tree", kScratch = "scratch";
+constexpr std::string_view kTree = ".restoring-tree", kScratch = "scratch";
+static_assert(kTree.starts_with(ns::kRestoringPrefix.substr(1)));
 
 ns::XAttrName RecordName() { return {ns::XAttrNamespace::kTrusted, "nameraft.restore"}; }
 

@@ -89,7 +89,7 @@ def test_a_killed_restore_resumes(check, nameraft, home, work):
     fs(nameraft, f"-put {tree} /{name}")
     before = describe(nameraft, f"/{name}")
     fs(nameraft, f"-rm -r /{name}")
-    staged = lambda: dict(re.findall(r"/tree/(\d+) +(\d+)", nameraft("fs", "-stat", "/tree/%n %Y", "/.restoring-*/tree/*").out))
+    staged = lambda: dict(re.findall(r"/tree/(\d+) +(\d+)", nameraft("fs", "-stat", "/tree/%n %Y", "/.restoring-*/.restoring-tree/*").out))
     with spawn("nameraft", "restore", f"/{name}", "--threads", 1) as first:
         def has_begun():
             first.send_signal(signal.SIGCONT)
@@ -110,13 +110,23 @@ def test_a_killed_restore_resumes(check, nameraft, home, work):
 def test_limits_for_new_files_do_not_bar_a_restore(check, nameraft, home, work):
     file = random_file(work / "file", 1_500_000)
     fs(nameraft, f"-D dfs.blocksize=1048576 -put {file} /file", "-rm /file")
+    # Renames make a path longer than any call could name.
+    deep = "/".join(["d" * 250] * 20)
+    fs(nameraft, f"-mkdir -p /t/{deep} /u/{deep} /t/a /t/b", f"-D dfs.blocksize=1048576 -put {file} /u/{deep}/f", f"-mv /u /t/{deep}",
+       *(f"-setfattr -n user.{name} -v {'v' * 200} /t" for name in "abc"))
+    tree = nameraft("fs", "-count", "/t").must() + nameraft("fs", "-getfattr", "-d", "/t").must()
+    fs(nameraft, "-rm -r /t")
     nameraft("local", "stop").must()
     for conf in home.glob("conf/master-*.cfg"):
-        conf.write_text(conf.read_text() + "dfs.namenode.fs-limits.min-block-size=4194304\n")
+        conf.write_text(conf.read_text() + "".join(f"dfs.namenode.fs-limits.{line}\n" for line in (
+            "min-block-size=4194304", "max-xattrs-per-inode=2", "max-xattr-size=100")))
     nameraft("local", "start").must()
     wait_for("the new limit", lambda: not nameraft("fs", "-D", "dfs.blocksize=1048576", "-put", "-f", file, "/probe").ok)
     check.prints("the restore", "1 file got the default replication", nameraft("restore", "/file"))
     check.reads("the data", nameraft("fs", "-cat", "/file"), file)
+    check.succeeds("a tree", nameraft("restore", "/t"))
+    check.that("all of it", nameraft("fs", "-count", "/t").must() + nameraft("fs", "-getfattr", "-d", "/t").must() == tree)
+    check.prints("the limits hold elsewhere", "too big", nameraft("fs", "-setfattr", "-n", "user.a", "-v", "v" * 200, "/t"))
 
 
 def test_usage(check, nameraft, home, work):

@@ -214,7 +214,9 @@ class Transaction {
   SnapshotTable& snapshots() { return state_.snapshots; }
   kv::WriteBatch* batch() { return batch_; }  // for index rows
   DirectoryTree& tree() { return state_.tree; }
-  const SetLimits& limits() const { return state_.limits; }
+  const SetLimits& limits() const { return lifted_ != nullptr ? *lifted_ : state_.limits; }
+  // While it is not null, limits() returns this.
+  void set_lifted_limits(const SetLimits* limits) { lifted_ = limits; }
   // What the masters' clocks showed for this entry, which can go back. Use it for deadlines.
   WallMillis clock() const { return state_.HasVersion(kVersion050) ? clock_ : wall(); }
   // For timestamps. It never goes back, so it stands still after a clock was ahead.
@@ -321,6 +323,7 @@ class Transaction {
   std::pair<SnapshotId, size_t> known_for_;  // the next id and the number of snapshots
   absl::Status status_;
   std::optional<WallMillis> source_time_;
+  const SetLimits* lifted_ = nullptr;
   bool changed_ = false;
   bool recording_;
 };
