@@ -7,6 +7,9 @@
 #include "cli/common/complain.h"
 #include "cli/common/print_json.h"
 #include "cli/common/progress_line.h"
+#include "cli/common/shown_size.h"
+#include "cli/migrate/migration_status.h"
+#include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 
 namespace jfs::cli {
@@ -64,6 +67,14 @@ int Fsck(const ServiceFlags& flags, const std::vector<std::string>& paths,
     client::IpcChannel channel(&client);
     client::FileSystem fs(&channel);
     report = {{"path", path}, {"status", ""}, {"findings", JsonValue::array()}};
+    const absl::StatusOr<ns::Migration> migration = FetchMigration(&client);
+    options.incomplete.clear();
+    if (migration.ok() && migration->active()) {
+      report["uncopied_blocks"] = migration->backlog.blocks;
+      options.incomplete = Concat("The migration from ", migration->source,
+                                  " is incomplete: ", Counted(migration->backlog.blocks, "block"),
+                                  " not copied yet, see 'nameraft migrate status'.");
+    }
     const FsckResult result = client::RunFsck(&fs, target.path, options);
     constexpr const char* kStatus[] = {"HEALTHY", "CORRUPT", "FAILED"};
     report["status"] = kStatus[static_cast<int>(result)];

@@ -15,19 +15,6 @@
 namespace jfs::cli {
 namespace {
 
-absl::StatusOr<ns::Migration> FetchMigration(const ServiceFlags& flags) {
-  JFS_ASSIGN_OR_RETURN(const Service service, FindService(flags));
-  google::protobuf::BytesValue message;
-  const auto result = rpc::IpcClient(ClientOptions(flags, service.masters))
-                          .Call(rpc::kMigrationProtocol, "getMigration", message);
-  JFS_RETURN_IF_ERROR(result.status);
-  if (result.error.has_value()) return absl::FailedPreconditionError(result.error->message);
-  ns::MigrationPage page;
-  if (!message.ParseFromString(result.response) || !DecodeRecord(message.value(), &page))
-    return absl::UnimplementedError("use the 'nameraft' of the masters' release");
-  return page.migration;
-}
-
 void DescribeBacklog(const ns::Migration& migration, Findings* out) {
   const ns::Backlog& backlog = migration.backlog;
   out->Add(Concat("Backlog:         ", Counted(backlog.blocks, "block"), " (",
@@ -56,8 +43,22 @@ void DescribeBacklog(const ns::Migration& migration, Findings* out) {
 
 }  // namespace
 
+absl::StatusOr<ns::Migration> FetchMigration(rpc::IpcClient* client) {
+  google::protobuf::BytesValue message;
+  const auto result = client->Call(rpc::kMigrationProtocol, "getMigration", message);
+  JFS_RETURN_IF_ERROR(result.status);
+  if (result.error.has_value()) return absl::FailedPreconditionError(result.error->message);
+  ns::MigrationPage page;
+  if (!message.ParseFromString(result.response) || !DecodeRecord(message.value(), &page))
+    return absl::UnimplementedError("use the 'nameraft' of the masters' release");
+  return page.migration;
+}
+
 int PrintMigrationStatus(const ServiceFlags& flags) {
-  const absl::StatusOr<ns::Migration> migration = FetchMigration(flags);
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) return Fail("migrate status", service.status());
+  rpc::IpcClient client(ClientOptions(flags, service->masters));
+  const absl::StatusOr<ns::Migration> migration = FetchMigration(&client);
   if (!migration.ok()) return Fail("migrate status", migration.status());
   Findings out(flags.json);
   out.Add(Concat("Phase:           ", migration->PhaseName(),

@@ -115,6 +115,8 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
     migrate.wait_for("the readable block", lambda status: status["copied_blocks"] == 1)
     check.prints("nameraft status", "until the cutover", run(work / "nameraft", "status", "--conf", cluster.conf))
     check.prints("a block that is not copied", "has not been copied", cluster.fs("-cat", "/rotten"))
+    check.prints("fsck", "is incomplete: 1 block not copied", fsck := cluster.fs("-fsck", "/"))
+    check.that("it does not call the copy healthy", not fsck.ok and "HEALTHY" not in fsck.out, fsck)
     assert len(good := cluster.fs("-cat", "/good").stdout) == 2000
     next(file for file in cluster.directory.glob("blocks/**/*_*") if file.is_file() and file.read_bytes().startswith(good)).unlink()
     migrate.kill()

@@ -1,6 +1,7 @@
 package nameraft.migrate;
 
 import java.io.File;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.protocol.SnapshottableDirectoryStatus;
 import org.apache.hadoop.io.MD5Hash;
+import org.apache.hadoop.ipc.RemoteException;
 import org.apache.hadoop.net.NetUtils;
 import org.apache.hadoop.util.Time;
 
@@ -309,16 +311,21 @@ final class Cutover {
       }
     }
     refuseAny(obstacles);
+    // All are named before the first writer is interrupted.
+    for (Status.Unfinished file : open) Main.say("recovering the lease of %s", file.path());
     for (Status.Unfinished file : open) {
-      Main.say("recovering the lease of %s", file.path());
-      source
-          .client
-          .getNamenode()
-          .recoverLease(Source.pathOf(file.id()), source.client.getClientName());
+      try {
+        source
+            .client
+            .getNamenode()
+            .recoverLease(Source.pathOf(file.id()), source.client.getClientName());
+      } catch (IOException e) {
+        requireDeleted(file, e);
+      }
     }
     long deadline = Time.monotonicNow() + RECOVERY_MILLIS;
     for (Status.Unfinished file : open) {
-      while (!source.client.isFileClosed(Source.pathOf(file.id()))) {
+      while (!isClosedOrDeleted(file)) {
         if (Time.monotonicNow() > deadline) {
           obstacles.add(file.path() + " cannot be closed");
           break;
@@ -327,6 +334,23 @@ final class Cutover {
       }
     }
     refuseAny(obstacles);
+  }
+
+  private boolean isClosedOrDeleted(Status.Unfinished file) throws IOException {
+    try {
+      return source.client.isFileClosed(Source.pathOf(file.id()));
+    } catch (IOException e) {
+      requireDeleted(file, e);
+      return true;
+    }
+  }
+
+  /** A writer that still runs may have deleted its file. The next round notices that writer. */
+  private void requireDeleted(Status.Unfinished file, IOException failure) throws IOException {
+    IOException cause = failure;
+    if (cause instanceof RemoteException) cause = ((RemoteException) cause).unwrapRemoteException();
+    if (!(cause instanceof FileNotFoundException)) throw failure;
+    Main.say("%s was deleted: a writer is still running", file.path());
   }
 
   private Map<Status.Missing, String> copyBacklog() throws IOException {

@@ -412,9 +412,10 @@ class FsckRun {
   // `hdfs fsck` takes its exit code from the end of the last line.
   FsckResult Conclude(const std::string& path) {
     const uint64_t bad = missing_.blocks + corrupt_.blocks;
-    const bool failed = bad == 0 && (unchecked_ > 0 || cancelled_);
+    const bool failed = bad == 0 && (unchecked_ > 0 || cancelled_ || !options_.incomplete.empty());
     const std::string_view status = bad > 0 ? "CORRUPT" : failed ? "FAILED" : "HEALTHY";
     if (!options_.list_corrupt) PrintSummary(status);
+    if (!options_.incomplete.empty()) Print(options_.incomplete);
     if (failed) {
       Print("Fsck on path '", path, "' FAILED");
       return FsckResult::kFailed;

@@ -31,13 +31,14 @@ struct FsckOptions {
     kBytes,    // all bytes are read too
   };
   Depth depth = Depth::kKnown;
-  bool files = false;         // a line for each file and directory
-  bool blocks = false;        // with `files`: a line for each block
-  bool locations = false;     // with `blocks`: the data servers at which it is read
-  bool open_files = false;    // a line for each file that is being written
-  bool list_corrupt = false;  // nothing but a line for each bad block, and their number
-  bool snapshots = false;     // also the files in each snapshot
-  size_t parallel = 4;        // blocks that are checked at once
+  bool files = false;           // a line for each file and directory
+  bool blocks = false;          // with `files`: a line for each block
+  bool locations = false;       // with `blocks`: the data servers at which it is read
+  bool open_files = false;      // a line for each file that is being written
+  bool list_corrupt = false;    // nothing but a line for each bad block, and their number
+  bool snapshots = false;       // also the files in each snapshot
+  size_t parallel = 4;          // blocks that are checked at once
+  std::string incomplete = {};  // a sentence that says why the result cannot be kHealthy
 
   // Gets the report, line by line. Returns false if nobody reads it any more.
   std::function<bool(std::string_view line)> print;
