@@ -17,14 +17,15 @@ def serving(handler):
         server.shutdown()
 
 
-def relay(port, bytes_per_second=1e12, heads=None, source="127.0.0.1"):
+def relay(port, bytes_per_second=1e12, heads=None, source="127.0.0.1", delay=lambda: 0):
     """Passes connections on to a port, all over one line and from the address `source`. With `heads` it is an HTTP proxy,
-    and notes its requests there."""
+    and notes its requests there. `delay` returns the seconds for which it holds back each piece of a response."""
     line = threading.Lock()
 
-    def copy(sender, to, rate):
+    def copy(sender, to, rate, pause=lambda: 0):
         with contextlib.suppress(OSError):
             while piece := sender.recv(65536):
+                time.sleep(pause())
                 with line:
                     time.sleep(len(piece) / rate)
                 to.sendall(piece)
@@ -37,6 +38,6 @@ def relay(port, bytes_per_second=1e12, heads=None, source="127.0.0.1"):
                 self.request.sendall(b"HTTP/1.1 200 Connection established\r\n\r\n")
             with socket.create_connection(("127.0.0.1", port), source_address=(source, 0)) as server:
                 threading.Thread(target=copy, args=(self.request, server, bytes_per_second), daemon=True).start()
-                copy(server, self.request, 1e12)
+                copy(server, self.request, 1e12, delay)
 
     return serving(Relay)

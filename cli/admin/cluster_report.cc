@@ -243,6 +243,17 @@ std::vector<std::string> ListConcerns(const ReportFacts& facts) {
   for (const MasterLine& master : facts.masters) {
     if (master.role != "LEADER" && master.role != "FOLLOWER" && master.role != "OBSERVER")
       out.push_back(Concat("master ", master.address, " is ", absl::AsciiStrToLower(master.role)));
+    const auto add = [&](const auto&... parts) {
+      out.push_back(Concat("master ", master.address, ": ", parts...));
+    };
+    if (const std::string* const trouble = FieldOf(master, "trouble")) add(*trouble);
+    if (FieldOf(master, "disk_low") != nullptr) add("its disk is nearly full");
+    if (FieldOf(master, "state_damage") != nullptr) add("its state is corrupt");
+    const std::string* const behind = FieldOf(master, "behind");
+    if (uint64_t entries = 0;
+        behind != nullptr && absl::SimpleAtoi(*behind, &entries) && entries > 10'000) {
+      add(entries, " entries behind the leader");
+    }
   }
   if (!facts.cluster.has_value()) return out;
   const ClusterReport& cluster = *facts.cluster;

@@ -467,7 +467,7 @@ BlockManager::Replacement BlockManager::ChooseReplacement(
     const DataServerInfo* const server = servers_.FindLive(id);
     // The operator may take it back into service, or start its successor.
     if (server != nullptr && server->admin_state != AdminState::kInService) ++restarting;
-    if (server == nullptr || taken.contains(id) || !server->in_service() || !server->healthy() ||
+    if (server == nullptr || taken.contains(id) || !server->in_service() || !server->works() ||
         asked > server->in_service_since + DataServerRegistry::kAwaited) {
       continue;
     }

@@ -1,6 +1,7 @@
 #include "core/block_manager/data_server_registry.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -71,6 +72,10 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   server.capacity = std::min(server.capacity, kMaxBytes);
   server.used = std::min(server.used, kMaxBytes);
   server.remaining = std::min(server.remaining, kMaxBytes);
+  if (slow_.contains(server.id)) {
+    server.staging = std::max(server.staging, Staging::kSlow);
+    server.AddProblem("slow in pipelines, so new blocks avoid it");
+  }
   if (const auto known = FindIn(live_, server.id); known != live_.end()) {
     if (server.ready) last_heard_ = now;
     *known = std::move(server);
@@ -125,7 +130,25 @@ std::vector<DataServerInfo> DataServerRegistry::Expire(Micros now) {
   std::erase_if(dead_,
                 [&](const DataServerInfo& server) { return server.heard + kRemembered <= now; });
   std::erase_if(replaced_, [&](const std::string& id) { return Find(id) == nullptr; });
+  FindSlowServers();
   return silent;
+}
+
+// Either end can be the cause of a slow link. The downstream one is suspected first, but a server
+// that waits for several others is probably at fault itself.
+void DataServerRegistry::FindSlowServers() {
+  slow_.clear();
+  if (std::ranges::all_of(live_, [](const auto& one) { return one.slow_peers.empty(); })) return;
+  std::map<std::string, std::string_view> ids;
+  for (const DataServerInfo& server : live_)
+    ids[Concat(server.address, ":", server.data_port)] = server.id;
+  for (const DataServerInfo& server : live_) {
+    std::set<std::string_view> peers;
+    for (const std::string& address : server.slow_peers) {
+      if (const auto peer = ids.find(address); peer != ids.end()) peers.insert(peer->second);
+    }
+    if (!peers.empty()) slow_.emplace(peers.size() == 1 ? *peers.begin() : server.id);
+  }
 }
 
 void DataServerRegistry::Expect(Micros now) {
@@ -160,8 +183,9 @@ const DataServerInfo* DataServerRegistry::ChooseWriter(
   int best = 0;
   for (const DataServerInfo& server : live_) {
     if (!server.in_service()) continue;
-    const int rank = (excluded.contains(server.id) ? 0 : 512) +
-                     (server.takes_replicas() ? 256 : 0) + (server.healthy() ? 128 : 0) +
+    const int rank = (excluded.contains(server.id) ? 0 : 1024) +
+                     (server.takes_replicas() ? 512 : 0) + (server.works() ? 256 : 0) +
+                     (server.healthy() ? 128 : 0) +
                      (server.remaining >= kRoomBytes ? 64 + score(server) : 0);
     if (rank > best) fit.clear();
     best = std::max(best, rank);

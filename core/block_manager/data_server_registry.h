@@ -88,7 +88,7 @@ class DataServerRegistry {
   Succession SuccessionOf(std::string_view id) const;
 
   // Chooses a server in service for a new replica, or null if there is none. It is one of
-  // `excluded` only if there is no other, and likewise one whose store fails. Next counts the
+  // `excluded` only if there is no other, and likewise one that fails or is slow. Next counts the
   // highest `score`, from 0 to 63, of those with room for a block. Among equals, servers with more
   // free space are chosen more often, and successive values of `sequence` give different ones.
   const DataServerInfo* ChooseWriter(
@@ -103,9 +103,11 @@ class DataServerRegistry {
  private:
   void Advance(Micros now);
   void MarkDead(std::string_view id, bool left);
+  void FindSlowServers();
 
   std::vector<DataServerInfo> live_, dead_;      // by id
   std::set<std::string, std::less<>> replaced_;  // ids of dead servers
+  std::set<std::string, std::less<>> slow_;      // ids of servers that slow pipelines down
   Micros now_;                                   // the latest time that came in
   Micros listening_since_;                       // without a break
   Micros last_heard_;                            // of any server that is ready or new

@@ -214,5 +214,28 @@ TEST_F(DataServerRegistryTest, AServerWhoseStoreFailsIsTheLastChoice) {
   EXPECT_EQ(servers_.RankFor(1, 3).size(), 2u);
 }
 
+TEST(DataServerRegistryTest, TheLikelyCauseOfASlowLinkIsAvoided) {
+  DataServerRegistry servers;
+  Micros now(kSecond);
+  const auto slow_after = [&](const std::map<std::string, std::vector<std::string>>& reports) {
+    for (int round = 0; round < 2; ++round) {
+      servers.Expire(now = now + kSecond);
+      for (const std::string id : {"a", "b", "c"}) {
+        DataServerInfo server = Server(id);
+        if (reports.contains(id)) server.slow_peers = reports.at(id);
+        EXPECT_TRUE(servers.Report(server, now).ok());
+      }
+    }
+    std::string slow;
+    for (const DataServerInfo& server : servers.live()) slow += server.healthy() ? "" : server.id;
+    return slow;
+  };
+  EXPECT_EQ(slow_after({{"a", {"address-c:8105", "stranger:1", "stranger:2"}}}), "c");
+  EXPECT_EQ(slow_after({{"a", {"address-b:8105", "address-c:8105"}}}), "a");
+  EXPECT_EQ(slow_after({{"a", {"address-c:8105"}}, {"b", {"address-c:8105"}}}), "c");
+  for (uint64_t i = 0; i < 20; ++i) EXPECT_NE(servers.ChooseWriter({}, i)->id, "c");
+  EXPECT_EQ(slow_after({}), "");
+}
+
 }  // namespace
 }  // namespace jfs::blocks

@@ -14,8 +14,8 @@ int DataServerInfo::DistanceTo(const NetworkPlace& place) const {
   return address == place.address ? 0 : rack == place.rack ? 1 : 2;
 }
 
-bool DataServerInfo::healthy() const {
-  return ready && staging == Staging::kGood &&
+bool DataServerInfo::works() const {
+  return ready && staging != Staging::kNone &&
          std::all_of(volumes.begin(), volumes.end(),
                      [](const VolumeStatus& volume) { return volume.readable && volume.writable; });
 }

@@ -39,7 +39,8 @@ struct SeenPosition {
   uint64_t last_stamp = 0;  // as in ObservedPosition
 };
 
-// How well a server can keep new replicas: as well as its best disk.
+// How well a server can keep new replicas: as well as its best disk, or slowly if its store or its
+// network is slow.
 enum class Staging : uint8_t { kGood = 0, kSlow = 1, kNone = 2 };
 
 // The numbers are those of HDFS, which speaks of decommissioning.
@@ -48,7 +49,7 @@ const char* AdminStateName(AdminState state);
 
 // A data server as it describes itself in a heartbeat.
 struct DataServerInfo {
-  static constexpr size_t kMaxPredecessors = 16;
+  static constexpr size_t kMaxPredecessors = 16, kMaxSlowPeers = 32;
 
   std::string id;       // stays the same when the server restarts
   std::string address;  // numeric
@@ -76,18 +77,23 @@ struct DataServerInfo {
   Staging staging = Staging::kGood;
   uint32_t failed_disks = 0;
   AdminState admin_state = AdminState::kInService;
-  std::string obstacle = {};  // why it is not drained yet
+  std::string obstacle = {};                 // why it is not drained yet
+  std::vector<std::string> slow_peers = {};  // as "address:port"; see SlowPeers
   // The registry sets these.
   Micros in_service_since = {};
   Micros left = {};  // when it has announced its end, unless it has been ready since
 
+  void AddProblem(const std::string& text) {
+    problem += (problem.empty() || text.empty() ? "" : "; ") + text;
+  }
   // Returns 0 for its own host, 1 for its rack, and 2 for any other place.
   int DistanceTo(const NetworkPlace& place) const;
   bool HasAddressOf(const DataServerInfo& other) const {
     return address == other.address && data_port == other.data_port;
   }
-  // Returns whether it is ready, has a good disk, and all its stores work.
-  bool healthy() const;
+  // Returns whether it is ready, has a disk with room, and all its stores work.
+  bool works() const;
+  bool healthy() const { return works() && staging == Staging::kGood; }
   bool in_service() const { return ready && admin_state == AdminState::kInService; }
   bool takes_replicas() const { return in_service() && staging != Staging::kNone; }
   // Returns whether readers are sent to it for blocks that it has not cached.

@@ -70,6 +70,8 @@ class Downstream {
   // Returns whether the server has sent something, or has closed.
   virtual bool HasNews() = 0;
   virtual absl::Status SendVerdict(Verdict verdict) = 0;
+  // Returns the "address:port" of the server.
+  virtual const std::string& address() const = 0;
 };
 
 // The connection of the client or server that has sent an operation. For one thread.

@@ -31,6 +31,7 @@ DataNode::DataNode(Env* env, Masters* masters, const DataNodeOptions& options,
       cache_(env, cache_disks, options.cache, options.bugs),
       fetcher_(env, &tasks_, options.cache),
       pending_(env, &tasks_, &masters_),
+      slow_peers_(env),
       context_{.options = options,
                .env = env,
                .tasks = &tasks_,
@@ -40,7 +41,8 @@ DataNode::DataNode(Env* env, Masters* masters, const DataNodeOptions& options,
                .fetcher = &fetcher_,
                .pending = &pending_,
                .drainer = &drainer_,
-               .prefetcher = &prefetcher_},
+               .prefetcher = &prefetcher_,
+               .slow_peers = &slow_peers_},
       prefetcher_(context_, id_),
       drainer_(context_),
       recovery_(context_),
@@ -89,7 +91,10 @@ absl::Status DataNode::Start() {
       tasks_.Repeat("clean the staging disks", every(options.cleanup_interval),
                     [this] { return CleanReplicas(context_); }) &&
       tasks_.Repeat("check an object", every(options.poll_interval),
-                    [this] { return CheckSuspects(context_); }) &&
+                    [this] {
+                      for (Volume* const volume : volumes_->all()) volume->RecheckFailedRead();
+                      return CheckSuspects(context_);
+                    }) &&
       tasks_.Repeat("scrub", every(options.refresh_interval),
                     [this] { return scrubber_.Scrub(); }) &&
       tasks_.Repeat("check lost objects again", every(options.cleanup_interval),
@@ -263,7 +268,9 @@ DataServerInfo DataNode::Describe() {
     info.volumes.push_back({.number = number, .readable = false, .writable = false});
     if (info.problem.empty()) info.problem = MessageOf(why);
   }
+  bool slow_store = false;
   for (const Volume* const volume : volumes_->all()) {
+    slow_store = slow_store || volume->slow();
     info.volumes.push_back(volume->status());
     if (info.problem.empty()) info.problem = volume->problem();
   }
@@ -276,9 +283,11 @@ DataServerInfo DataNode::Describe() {
     }
     // Either way, the operator must keep the disk.
     if (!disk.failure.ok() || !disk.unreadable.ok()) ++info.failed_disks;
-    if (const std::string problem = disk.problem(); !problem.empty())
-      info.problem += Concat(info.problem.empty() ? "" : "; ", problem);
+    info.AddProblem(disk.problem());
   }
+  if (slow_store) info.staging = std::max(info.staging, Staging::kSlow);
+  info.slow_peers = slow_peers_.List();
+  for (const std::string& peer : info.slow_peers) info.AddProblem("slow peer " + peer);
   const MonitorLock lock(*monitor_);
   info.ready = ready.ok() && announced_;
   if (!info.ready && info.problem.empty()) info.problem = "it is starting";

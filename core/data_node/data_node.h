@@ -68,6 +68,7 @@ class DataNode {
   BlockCache cache_;
   SegmentFetcher fetcher_;
   PendingUploader pending_;
+  SlowPeers slow_peers_;
   std::unique_ptr<ReplicaMap> replicas_;
   std::unique_ptr<Volumes> volumes_;
   Context context_;

@@ -63,6 +63,13 @@ groups:
           severity: warning
         annotations:
           summary: One write in a hundred takes more than half a second.
+      - alert: MasterHasTrouble
+        expr: jfs_trouble{kind=~"disk|kms|groups"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has trouble with: {{ $labels.kind }}."
       - alert: DisksWereRolledBack
         expr: jfs_rolled_back == 1
         labels:
@@ -124,7 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Data servers that are not ready, or whose store fails: {{ $value }}."
+          summary: "Data servers that are not ready, are slow, or whose store fails: {{ $value }}."
       - alert: BlocksAreMissingOrCorrupt
         expr: jfs_missing_blocks + jfs_corrupt_blocks > 0 and jfs_serving == 1
         labels:
@@ -150,6 +157,13 @@ groups:
           severity: warning
         annotations:
           summary: "A disk of {{ $labels.instance }} is full, slow or has failed."
+      - alert: DataServerHasSlowPeer
+        expr: jfs_data_slow_peers > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps waiting for other data servers."
       - alert: CacheDiskFails
         expr: jfs_data_cache_writable == 0
         for: 10m
@@ -171,6 +185,20 @@ groups:
           severity: critical
         annotations:
           summary: "Data servers cannot write to volume {{ $labels.volume }} of the block store."
+      - alert: StoreIsSlow
+        expr: jfs_data_store_slow == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The block store is slow for {{ $labels.instance }}."
+      - alert: ObjectIsUnreadable
+        expr: jfs_data_object_unreadable == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The block store refuses {{ $labels.instance }} one of its objects."
       - alert: ClusterIsGuestInStore
         expr: jfs_store_role == 2 and on (instance) jfs_serving == 1
         for: 15m

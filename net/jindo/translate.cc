@@ -187,6 +187,7 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
   out->set_faileddisks(server.failed_disks);
   out->set_adminstate(static_cast<::jfs::jindo::AdminStateProto>(server.admin_state));
   out->set_obstacle(BoundedProblem(server.obstacle));
+  out->mutable_slowpeers()->Assign(server.slow_peers.begin(), server.slow_peers.end());
   out->clear_volumes();
   for (const blocks::VolumeStatus& volume : server.volumes) {
     ::jfs::jindo::VolumeStatusProto* const to = out->add_volumes();
@@ -226,6 +227,10 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
   server.failed_disks = in.faileddisks();
   server.admin_state = static_cast<blocks::AdminState>(in.adminstate());
   server.obstacle = BoundedProblem(in.obstacle());
+  for (const std::string& peer : in.slowpeers()) {
+    if (server.slow_peers.size() < blocks::DataServerInfo::kMaxSlowPeers)
+      server.slow_peers.push_back(BoundedProblem(peer));
+  }
   for (const ::jfs::jindo::VolumeStatusProto& volume : in.volumes()) {
     server.volumes.push_back({.number = volume.number(),
                               .readable = volume.readable(),

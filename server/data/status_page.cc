@@ -69,6 +69,8 @@ void MeasureBlocks(const blocks::DataServerInfo& self, StatusSnapshot* out) {
   Gauge(out, "jfs_data_capacity_bytes", "Size of the disks for replicas that have not failed.",
         static_cast<double>(self.capacity));
   Gauge(out, "jfs_data_failed_disks", "Disks for replicas that have failed.", self.failed_disks);
+  Gauge(out, "jfs_data_slow_peers", "Data servers for which this one keeps waiting in pipelines.",
+        static_cast<double>(self.slow_peers.size()));
   Gauge(out, "jfs_data_free_bytes", "Free space for replicas.",
         static_cast<double>(self.remaining));
   Gauge(out, "jfs_data_lost_and_found", "Replicas in lost+found.", self.lost_and_found);
@@ -97,6 +99,11 @@ void DescribeVolumes(const blocks::Volumes& volumes, StatusSnapshot* out) {
           {{"volume", number}});
     Gauge(out, "jfs_data_store_writable", "1 if the last write to the block store has succeeded.",
           status.writable ? 1 : 0, {{"volume", number}});
+    Gauge(out, "jfs_data_store_slow", "1 while reads or uploads keep taking more than a second.",
+          volume->slow() ? 1 : 0, {{"volume", number}});
+    Gauge(out, "jfs_data_object_unreadable",
+          "1 while the block store works, but fails to return one of its objects.",
+          volume->has_unreadable_object() ? 1 : 0, {{"volume", number}});
   }
   out->tables.push_back(std::move(table));
 }
@@ -178,9 +185,7 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   out->title = Concat("data server ", self.id);
   out->overview.figures = {net::UptimeTile()};
   // An overload makes all disks slow at once, and must not take their servers out of service.
-  blocks::DataServerInfo at_full_speed = self;
-  if (self.staging == blocks::Staging::kSlow) at_full_speed.staging = blocks::Staging::kGood;
-  out->healthy = at_full_speed.healthy();
+  out->healthy = self.works();
   out->health = self.problem;
   if (out->healthy)
     out->health =

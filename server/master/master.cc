@@ -134,6 +134,7 @@ void Master::CreateServices() {
   admin_.emplace(&config_, driver, &facts_, &*namenode_, [this](auto* out) {
     DescribeMasters(config_, driver_->status(), driver_->peers(),
                     status_.WithTimeLeft(driver_->Mirror()), out);
+    AddTroubles(troubles_.List(), out);
   });
   backup_service_.emplace(driver, &*backups_, [this] {
     return BackupService::Conditions{.in_cluster = driver_->cluster() != ClusterId{},
@@ -247,6 +248,14 @@ void Master::PublishStatus() {
   const node::NodeStatus node = driver_->status();
   if (driver_->state() != nullptr) census_.Step(driver_->rows(), node.state_hash);
   const MirrorFacts mirror = status_.WithTimeLeft(driver_->Mirror());
+  const uint64_t kms_failures = zones_.has_value() ? zones_->kms_failures() : 0;
+  troubles_.Note({.slow_log_writes = driver_->devices().slow_writes(),
+                  .slow_steps = driver_->step_times().slow(),
+                  .slow_writes = driver_->write_times().slow(),
+                  .kms_failures = kms_failures,
+                  .group_failures = groups_->failures(),
+                  .dropped_audit_lines =
+                      driver_->audit() == nullptr ? 0 : driver_->audit()->file().counts().dropped});
   status_.Publish(net::EventLoop::Now(),
                   {.config = config_,
                    .node = node,
@@ -261,7 +270,8 @@ void Master::PublishStatus() {
                    .census = census_.counts(),
                    .overdue_objects = facts_.block_manager.pending_budget().overdue().size(),
                    .open_calls = driver_->open_calls(),
-                   .kms_failures = zones_.has_value() ? zones_->kms_failures() : 0},
+                   .kms_failures = kms_failures,
+                   .troubles = &troubles_},
                   &driver_->write_times(), disk_.free_bytes());
 }
 

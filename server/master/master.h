@@ -80,6 +80,7 @@ class Master : public daemon::Daemon {
   DiskMonitor disk_;
   StatusPublisher status_;
   BlockCensus census_;
+  TroubleWatch troubles_;
   std::shared_ptr<storage::MetaDirectory> meta_;
   std::unique_ptr<NodeDriver> driver_;
   std::optional<Backups> backups_;

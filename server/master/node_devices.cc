@@ -141,6 +141,10 @@ absl::Status NodeDevices::WatchQueues(std::vector<node::Input>* inputs) {
   };
   JFS_RETURN_IF_ERROR(watch(log_disk_->event_fd(), [this, inputs] {
     for (log::DiskCompletion& completion : log_disk_->Take()) {
+      if (completion.token == timed_) {
+        timed_.reset();
+        if (net::EventLoop::Now() - timed_since_ > 300 * kMillisecond) ++slow_writes_;
+      }
       inputs->push_back(node::DiskDone{std::move(completion)});
     }
   }));
@@ -158,7 +162,11 @@ void NodeDevices::StartWrites(std::vector<log::DiskRequest> requests) {
   CHECK(disk_requests_.empty()) << "a step carries out one output";
   for (const log::DiskRequest& request : requests) {
     const auto* write = std::get_if<log::WriteFile>(&request.action);
-    if (write != nullptr) logged_bytes_ += write->data.size();
+    if (write == nullptr) continue;
+    logged_bytes_ += write->data.size();
+    if (timed_.has_value()) continue;
+    timed_ = request.token;
+    timed_since_ = net::EventLoop::Now();
   }
   disk_requests_ = std::move(requests);
   loop_->FlushThisIteration(this);

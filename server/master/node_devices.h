@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -38,6 +39,8 @@ class NodeDevices : private net::Flushable {
   // REQUIRES: at most one call in an iteration.
   void StartWrites(std::vector<log::DiskRequest> requests);
   uint64_t logged_bytes() const { return logged_bytes_; }  // since the start
+  // Counts writes to the log that took more than 300 ms. Only one at a time is timed.
+  uint64_t slow_writes() const { return slow_writes_; }
 
   // If the state is corrupt, all functions of the store return that error.
   kv::StateStore* store();
@@ -63,7 +66,9 @@ class NodeDevices : private net::Flushable {
   std::unique_ptr<MirrorCalls> mirror_;
   std::vector<std::unique_ptr<QueueReader>> readers_;
   std::vector<log::DiskRequest> disk_requests_;  // of this loop iteration
-  uint64_t logged_bytes_ = 0;
+  uint64_t logged_bytes_ = 0, slow_writes_ = 0;
+  std::optional<log::DiskToken> timed_;
+  Micros timed_since_;
 };
 
 }  // namespace jfs::master

@@ -97,6 +97,7 @@ void UserGroups::TimeOut() {
   if (!waiting_.empty()) {
     timer_ = loop_->After(options_.timeout / 4, [this] { TimeOut(); });
   }
+  failures_ += tired.size();
   for (const std::function<void()>& done : tired) done();
 }
 
@@ -114,6 +115,7 @@ void UserGroups::Answered(const std::string& user,
     // Only recent failures matter.
     if (failed_.size() >= options_.max_waiting) failed_.clear();
     failed_[user] = now;
+    ++failures_;
   }
   auto waiting = waiting_.extract(user);
   if (waiting.empty()) return;

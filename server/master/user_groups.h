@@ -59,6 +59,8 @@ class UserGroups : public CallerResolver {
   void Refresh() override;
 
   size_t remembered() const { return users_.size(); }
+  // Counts failed lookups, and callers that have timed out.
+  uint64_t failures() const { return failures_; }
 
  private:
   struct User {
@@ -85,6 +87,7 @@ class UserGroups : public CallerResolver {
   net::EventLoop* const loop_;
   const Options options_;
   const Lookup lookup_;
+  uint64_t failures_ = 0;
   std::map<std::string, User> users_;
   std::list<std::string> ages_;             // names by last use, oldest first
   std::map<std::string, Waiting> waiting_;  // users that are being looked up

@@ -93,6 +93,7 @@ class DataServer::Connection final : public blocks::Upstream {
     std::unique_ptr<Pipe> pipe = server_->site_->servers.at(targets_.front())
                                      ->Connect(next, {targets_.begin() + 1, targets_.end()},
                                                /*transfer=*/false, timeout, server_);
+    pipe->set_address(Concat("10.0.0.1:", server_->site_->servers.at(targets_.front())->number_));
     downstream_ = pipe.get();
     interrupt_downstream_ = pipe->Interrupter();
     if (pipe_->interrupted()) interrupt_downstream_();

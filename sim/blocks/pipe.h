@@ -64,6 +64,8 @@ class Pipe final : public blocks::Downstream {
   absl::StatusOr<blocks::Ack> AwaitAck() override { return Receive<blocks::Ack>(timeout_); }
   bool HasNews() override;
   absl::Status SendVerdict(blocks::Verdict verdict) override { return Post(verdict); }
+  const std::string& address() const override { return address_; }
+  void set_address(std::string address) { address_ = std::move(address); }
 
  private:
   struct Inbox;
@@ -79,6 +81,7 @@ class Pipe final : public blocks::Downstream {
   const std::shared_ptr<Link> link_;
   const int side_;
   const Duration timeout_;
+  std::string address_;
 };
 
 }  // namespace jfs::sim

@@ -13,6 +13,7 @@
 #include "core/blocks/task_group.h"
 #include "core/blocks/work_queue.h"
 #include "core/data_node/cache/block_cache.h"
+#include "core/data_node/context/slow_peers.h"
 #include "core/data_node/replicas/replica_map.h"
 #include "core/data_node/store/master_link.h"
 #include "core/data_node/store/pending_uploader.h"
@@ -73,6 +74,7 @@ struct Context {
   PendingUploader* pending = nullptr;
   Drainer* drainer = nullptr;
   FilePrefetcher* prefetcher = nullptr;
+  SlowPeers* slow_peers = nullptr;
 
   // Returns OK if this server is ready, and belongs to the cluster that has made the token.
   absl::Status CheckToken(const BlockToken& token) const;

@@ -58,7 +58,8 @@ BlockReceiver::BlockReceiver(const Context& context, const std::string& server,
       downstream_(std::move(downstream)),
       uploader_(context, claim, volume, [this] { SendHeartbeat(); }),
       block_(block),
-      written_(block.bytes) {}
+      written_(block.bytes),
+      acked_bytes_(block.bytes) {}
 
 // ---- Packets ----
 
@@ -188,7 +189,12 @@ absl::Status BlockReceiver::WriteHeldBack() {
 }
 
 absl::Status BlockReceiver::Flush() {
+  const uint64_t held_back = block_.bytes - written_;
+  const Micros began = context_.env->Now();
   absl::Status written = WriteHeldBack();
+  const Micros ready = context_.env->Now();
+  if (written.ok() && held_back > 0)
+    context_.replicas->disks().NoteWrite(claim_->files().disk(), held_back, ready - began);
   if (pending_.empty()) return written;
   const std::vector<Pending> pending = std::exchange(pending_, {});
   if (!written.ok()) {
@@ -202,6 +208,12 @@ absl::Status BlockReceiver::Flush() {
   for (const Pending& packet : pending) {
     acks.push_back(Gather(packet.sequence));
     if (AllOk(acks.back())) visible = packet.bytes;
+  }
+  // In a longer pipeline, nobody could tell which server is slow.
+  if (operation_.targets == 1 && downstream_ != nullptr && !downstream_lost_) {
+    context_.slow_peers->Note(downstream_->address(),
+                              block_.bytes - std::exchange(acked_bytes_, block_.bytes),
+                              std::exchange(sending_time_, 0) + (context_.env->Now() - ready));
   }
   claim_->MakeVisible(visible);
   JFS_RETURN_IF_ERROR(upstream_->SendAcks(acks));
@@ -223,8 +235,10 @@ absl::Status BlockReceiver::Fail(int64_t sequence, AckStatus status, absl::Statu
 
 void BlockReceiver::Forward(const Packet& packet) {
   if (downstream_ == nullptr || downstream_lost_) return;
+  const Micros began = context_.env->Now();
   // If the server has closed, its last acks may say that another one is at fault.
   if (absl::IsDeadlineExceeded(downstream_->Send(packet))) downstream_lost_ = true;
+  sending_time_ += context_.env->Now() - began;
 }
 
 Ack BlockReceiver::Gather(int64_t sequence) {

@@ -115,6 +115,8 @@ class BlockReceiver {
   // packets need only one system call of each kind.
   uint64_t written_ = 0;       // bytes of the block in the files
   uint64_t synced_bytes_ = 0;  // of the block, at its last sync on this connection
+  uint64_t acked_bytes_ = 0;   // of the block
+  Duration sending_time_ = 0;  // to the next server, since the last acks
   std::vector<Addition> additions_;
   std::vector<Pending> pending_;
 };

@@ -50,10 +50,12 @@ absl::Status ReplicaUploader::Complete(const Footer& footer, std::string* sums) 
   absl::StatusOr<std::string> added = claim_->files().AddFooter(footer);
   if (!added.ok()) return absl::DataLossError(added.status().message());
   *sums = *std::move(added);
+  const Micros began = context_.env->Now();
   // It comes from the writer's packets alone, so it shows whatever the disk has done to the bytes.
   absl::Status stored = upload_->Complete(ObjectBytes(footer.bytes), footer.Crc32cOfObject());
   if (absl::IsDataLoss(stored)) return stored;
   volume_->NoteUpload(stored);
+  if (stored.ok()) volume_->NoteUploadTime(footer.bytes, began);
   return stored;
 }
 

@@ -13,10 +13,6 @@ namespace {
 
 // A writer of larger blocks cannot make a disk count as full for all others.
 constexpr uint64_t kUsualBlockBytes = 256 << 20;
-// One stall, however long, must not count, and a disk that fails a third of its syncs must.
-constexpr uint32_t kMostStrikes = 12, kStrikesPerSlowSync = 2;
-// A sync may also take the time for its bytes at this rate.
-constexpr uint64_t kSlowBytesPerSecond = 10 << 20;
 
 }  // namespace
 
@@ -44,7 +40,7 @@ DiskHealth::Entry& DiskHealth::EntryOf(const Disk* disk) {
 DiskHealth::Status DiskHealth::Describe(const Entry& entry) const {
   Status status = entry.status;
   status.full = status.free == 0 || status.free < entry.wanted_bytes;
-  status.slow = status.slow || entry.slow_syncs || env_->Now() > entry.slow_from;
+  status.slow = status.slow || entry.writes.slow(env_->Now()) || env_->Now() > entry.slow_from;
   return status;
 }
 
@@ -74,27 +70,23 @@ void DiskHealth::SetUnreadable(const Disk* disk, absl::Status why) {
   if (is_news) env_->Log(Env::Severity::kError, status.problem());
 }
 
-void DiskHealth::CountSync(Entry* entry, Duration latency, Duration allowed) {
+void DiskHealth::Count(Entry* entry, Duration latency, Duration allowed) {
   const Micros now = env_->Now();
-  if (latency <= allowed) {
-    if (entry->strikes > 0) --entry->strikes;
-  } else if (entry->counted + latency <= now) {
-    // Concurrent syncs have waited for the same thing.
-    entry->counted = now;
-    entry->strikes = std::min(entry->strikes + kStrikesPerSlowSync, kMostStrikes);
-  }
-  if (entry->strikes != (entry->slow_syncs ? 0 : kMostStrikes)) return;
-  entry->slow_syncs = !entry->slow_syncs;
+  if (!entry->writes.Count(now, latency, allowed)) return;
   const std::string& path = entry->status.disk->path();
-  if (!entry->slow_syncs)
+  if (!entry->writes.slow(now))
     return env_->Log(Env::Severity::kInfo, Concat("disk ", path, " is fast again"));
-  env_->Log(Env::Severity::kWarning, Concat("slow disk ", path, ": syncs keep taking ",
+  env_->Log(Env::Severity::kWarning, Concat("slow disk ", path, ": writes or syncs keep taking ",
                                             latency / kMillisecond, " ms, so new blocks avoid it"));
 }
 
 void DiskHealth::NoteSync(const Disk* disk, uint64_t bytes, Duration latency) {
   const MonitorLock lock(*monitor_);
-  CountSync(&EntryOf(disk), latency, kSlowSync + bytes / (kSlowBytesPerSecond / kSecond));
+  Count(&EntryOf(disk), latency, SlowWatch::kDiskOrPeer.For(bytes));
+}
+
+void DiskHealth::NoteWrite(const Disk* disk, uint64_t bytes, Duration latency) {
+  if (latency > SlowWatch::kDiskOrPeer.For(bytes)) NoteSync(disk, bytes, latency);
 }
 
 void DiskHealth::NoteResult(Disk* disk, const absl::Status& result) {
@@ -134,7 +126,8 @@ absl::Status DiskHealth::Check(Disk* disk, absl::FunctionRef<absl::Status()> pro
   entry.status.quarantined = quarantined.value_or(entry.status.quarantined);
   entry.status.slow = env_->Now() > std::exchange(entry.slow_from, kNever);
   // A slow disk gets no writers, so only the probe can show that it has recovered. It syncs twice.
-  if (entry.slow_syncs && result.ok()) CountSync(&entry, latency, kSlowSync);
+  if (entry.writes.slow(env_->Now()) && result.ok())
+    Count(&entry, latency, SlowWatch::kDiskOrPeer.latency);
   return result;
 }
 

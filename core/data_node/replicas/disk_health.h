@@ -13,6 +13,7 @@
 #include "core/blocks/disk.h"
 #include "core/blocks/env.h"
 #include "core/blocks/heartbeat.h"
+#include "core/blocks/slow_watch.h"
 
 namespace jfs::blocks {
 
@@ -22,8 +23,6 @@ class DiskHealth {
  public:
   // A disk whose check takes longer is slow.
   static constexpr Duration kSlowCheck = 10 * kSecond;
-  // So is one whose syncs keep taking longer than this, at which a DataNode warns.
-  static constexpr Duration kSlowSync = 300 * kMillisecond;
 
   // The pointers must outlive it. New replicas leave `reserve_bytes` of each disk free.
   DiskHealth(Env* env, const std::vector<Disk*>& disks, uint64_t reserve_bytes);
@@ -35,6 +34,9 @@ class DiskHealth {
   absl::Status Check(Disk* disk, absl::FunctionRef<absl::Status()> probe);
   // Takes the latency of a writer's sync, which had so many new bytes.
   void NoteSync(const Disk* disk, uint64_t bytes, Duration latency);
+  // The same for a write without a sync. A fast one has only reached the page cache, and is
+  // ignored.
+  void NoteWrite(const Disk* disk, uint64_t bytes, Duration latency);
   // A disk is not used until the replicas on it are known.
   void SetScanned(const Disk* disk, bool scanned);
   // Records why the scan has skipped a replica, or OK. The disk stays in use.
@@ -63,16 +65,13 @@ class DiskHealth {
     Status status;
     uint64_t wanted_bytes = 0;  // with less room, it is full
     Micros slow_from = kNever;  // while a check runs
-    // Slow syncs raise it, and fast ones lower it. From its limit back to 0, the disk is slow.
-    uint32_t strikes = 0;
-    bool slow_syncs = false;
-    Micros counted = {};  // the end of the last slow sync
+    SlowWatch writes = {};
   };
 
   // These REQUIRE that the monitor is held.
   Entry& EntryOf(const Disk* disk);
   Status Describe(const Entry& entry) const;
-  void CountSync(Entry* entry, Duration latency, Duration allowed);
+  void Count(Entry* entry, Duration latency, Duration allowed);
 
   // Returns the free bytes.
   absl::StatusOr<uint64_t> Measure(Disk* disk);

@@ -46,8 +46,10 @@ absl::Status PendingUploader::Upload(const Owner& cluster, Volume* volume, const
     const MonitorLock lock(*monitor_);
     ++in_flight_;
   }
+  const Micros began = env_->Now();
   absl::Status stored = volume->store().Put(volume->NameOf(id), contents);
   volume->NoteUpload(stored);
+  if (stored.ok()) volume->NoteUploadTime(contents.size(), began);
   const MonitorLock lock(*monitor_);
   --in_flight_;
   JFS_RETURN_IF_ERROR(stored);

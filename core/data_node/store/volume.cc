@@ -14,7 +14,7 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr Duration kWriteProbeInterval = 30 * kSecond;
+constexpr Duration kWriteProbeInterval = 30 * kSecond, kRecheckInterval = 10 * kSecond;
 
 std::string NameInVolume(const std::string& volume_id, const std::string& name) {
   return Concat(absl::BytesToHexString(volume_id), "/", name);
@@ -56,7 +56,17 @@ absl::StatusOr<std::string> Volume::AskStoreOrMasters(
 
 absl::Status Volume::ReadObject(const ObjectId& id, uint64_t object_bytes, uint64_t offset,
                                 std::string* to) const {
-  const auto read = [&] { return store().Read(NameOf(id), offset, to->size(), to->data()); };
+  const auto read = [&] {
+    const Micros began = env_->Now();
+    absl::Status status = store().Read(NameOf(id), offset, to->size(), to->data());
+    if (status.ok()) {
+      NoteTime(&reads_, to->size(), began);
+    } else if (!absl::IsNotFound(status) && !absl::IsOutOfRange(status)) {
+      const MonitorLock lock(*monitor_);
+      if (failed_object_.empty()) failed_object_ = NameOf(id);
+    }
+    return status;
+  };
   JFS_ASSIGN_OR_RETURN(const std::string pending, AskStoreOrMasters(id, object_bytes, read));
   if (pending.empty()) return absl::OkStatus();
   if (pending.size() < offset + to->size())
@@ -81,7 +91,48 @@ std::string Volume::problem() const {
   const MonitorLock lock(*monitor_);
   if (!read_error_.ok()) return Concat(config_.uri, " cannot be read: ", read_error_.message());
   if (!write_error_.ok()) return Concat(config_.uri, " takes no writes: ", write_error_.message());
-  return "";
+  if (!object_error_.ok()) return Concat("an object cannot be read: ", object_error_.message());
+  if (reads_.slow(env_->Now())) return Concat("slow reads from ", config_.uri);
+  return uploads_.slow(env_->Now()) ? Concat("slow uploads to ", config_.uri) : "";
+}
+
+bool Volume::slow() const {
+  const MonitorLock lock(*monitor_);
+  return reads_.slow(env_->Now()) || uploads_.slow(env_->Now());
+}
+
+bool Volume::has_unreadable_object() const {
+  const MonitorLock lock(*monitor_);
+  return !object_error_.ok();
+}
+
+void Volume::NoteTime(SlowWatch* watch, uint64_t bytes, Micros began) const {
+  const MonitorLock lock(*monitor_);
+  const Micros now = env_->Now();
+  if (!watch->Count(now, now - began, SlowWatch::kStore.For(bytes)) || !watch->slow(now)) return;
+  env_->Log(Env::Severity::kWarning,
+            Concat("slow store ", config_.uri, watch == &reads_ ? ": reads" : ": uploads",
+                   " keep taking ", (now - began) / kMillisecond, " ms"));
+}
+
+void Volume::RecheckFailedRead() {
+  std::string name;
+  {
+    const MonitorLock lock(*monitor_);
+    if (failed_object_.empty() || !read_error_.ok() || env_->Now() < next_recheck_) return;
+    name = failed_object_;
+  }
+  char byte = 0;
+  absl::Status read = store().Read(name, 0, 1, &byte);
+  // The scrubber reports a missing object, and Refresh a store that is away.
+  if (absl::IsNotFound(read) || (!read.ok() && !store().Probe(VolumeMarkerName(id_)).ok()))
+    read = absl::OkStatus();
+  const MonitorLock lock(*monitor_);
+  if (!read.ok() && object_error_.ok())
+    env_->Log(Env::Severity::kError, Concat("an object cannot be read: ", read.message()));
+  if (read.ok()) failed_object_.clear();
+  object_error_ = read;
+  next_recheck_ = env_->Now() + kRecheckInterval;
 }
 
 void Volume::NoteUpload(const absl::Status& result) {
@@ -110,7 +161,9 @@ std::string Volume::OwnerMarkerName(size_t number) const {
 }
 
 absl::Status Volume::ReadOwners() {
+  const Micros began = env_->Now();
   JFS_RETURN_IF_ERROR(store().Probe(VolumeMarkerName(id_)));
+  NoteTime(&reads_, 0, began);
   // Of two clusters that claim at once, the later one overwrites the last marker.
   std::vector<Owner> owners = owners_;
   if (owners.size() > 1) owners.pop_back();
@@ -139,10 +192,12 @@ absl::Status Volume::AddOwner(const Owner& self) {
 // A store that was full or away gets no blocks while others work, so only this notices its return.
 // Nor would anything else notice that the store of an idle cluster has filled up.
 void Volume::ProbeWrites() {
-  if (status().writable && env_->Now() < next_probe_) return;
+  if (status().writable && !slow() && env_->Now() < next_probe_) return;
   next_probe_ = env_->Now() + kWriteProbeInterval;
   const std::string name = NameInVolume(id_, "probe");
+  const Micros began = env_->Now();
   NoteUpload(store().Put(name, "probe"));
+  if (status().writable) NoteUploadTime(0, began);
   if (status().writable) (void)store().Delete({&name, 1});
 }
 

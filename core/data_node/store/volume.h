@@ -17,6 +17,7 @@
 #include "core/blocks/object_format.h"
 #include "core/blocks/object_store.h"
 #include "core/blocks/ownership.h"
+#include "core/blocks/slow_watch.h"
 #include "core/data_node/store/cluster_markers.h"
 #include "core/data_node/store/master_link.h"
 #include "core/ns/api/reply.h"
@@ -57,8 +58,15 @@ class Volume {
   VolumeStatus status() const;
   // Returns what is wrong with the store, or an empty text.
   std::string problem() const;
+  // Returns whether reads or uploads keep taking long.
+  bool slow() const;
+  // Returns whether the store works, but keeps failing for one of its objects.
+  bool has_unreadable_object() const;
+  // Repeats the last read that has failed, to find that out. Call it about once a second.
+  void RecheckFailedRead();
   // Takes the result of an upload that has reached the store.
   void NoteUpload(const absl::Status& result);
+  void NoteUploadTime(uint64_t bytes, Micros began) { NoteTime(&uploads_, bytes, began); }
   void NoteFailedRead();
   // Returns whether the cluster owns the volume, and nothing has failed since the last Refresh.
   bool IsCalm() const;
@@ -90,6 +98,7 @@ class Volume {
   absl::StatusOr<std::string> AskStoreOrMasters(const ObjectId& id, uint64_t object_bytes,
                                                 absl::FunctionRef<absl::Status()> ask_store) const;
   absl::Status ReadOwners();
+  void NoteTime(SlowWatch* watch, uint64_t bytes, Micros began) const;
   absl::Status AddOwner(const Owner& self);
   void ProbeWrites();
   StoreRole FindRole(const MasterState& master_state, const ns::VolumeList& list, bool in_doubt);
@@ -111,6 +120,10 @@ class Volume {
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   absl::Status read_error_, write_error_;
   bool read_failed_ = false;
+  mutable SlowWatch reads_, uploads_;
+  mutable std::string failed_object_;  // empty: none
+  absl::Status object_error_;          // if that has failed again
+  Micros next_recheck_;
   StoreRole role_ = StoreRole::kUnknown;
   uint32_t claims_ = 0;
   ns::Position marker_position_;

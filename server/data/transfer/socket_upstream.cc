@@ -26,9 +26,12 @@ constexpr TransferStatus kVerdictStatuses[] = {
 // also writes and acknowledges them together.
 class SocketDownstream final : public blocks::Downstream {
  public:
-  SocketDownstream(std::shared_ptr<Connection> connection, const Stream* source,
-                   const std::string_view* taken)
-      : connection_(std::move(connection)), source_(source), taken_(taken) {}
+  SocketDownstream(std::shared_ptr<Connection> connection, std::string address,
+                   const Stream* source, const std::string_view* taken)
+      : connection_(std::move(connection)),
+        address_(std::move(address)),
+        source_(source),
+        taken_(taken) {}
 
   absl::Status Send(const blocks::Packet& packet) override {
     if (!taken_->empty()) return ForwardTaken(packet.sync || packet.last);
@@ -58,6 +61,7 @@ class SocketDownstream final : public blocks::Downstream {
   }
 
   bool HasNews() override { return connection_->HasNews(); }
+  const std::string& address() const override { return address_; }
 
   absl::Status SendVerdict(blocks::Verdict verdict) override {
     std::string bytes;
@@ -78,6 +82,7 @@ class SocketDownstream final : public blocks::Downstream {
   }
 
   const std::shared_ptr<Connection> connection_;
+  const std::string address_;
   const Stream* const source_;
   const std::string_view* const taken_;
   // In the buffer of `source_`, which the receiver refills only after it has awaited all acks.
@@ -145,7 +150,8 @@ absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
         Concat("data server ", target.address, " refuses the block: ", answer->message));
   }
   bad_target_.clear();
-  return std::make_unique<SocketDownstream>(std::move(connection), stream_, &taken_);
+  return std::make_unique<SocketDownstream>(std::move(connection), target.address, stream_,
+                                            &taken_);
 }
 
 absl::StatusOr<bool> SocketUpstream::TakePacket(blocks::Packet* packet) {

@@ -16,6 +16,8 @@ class StepTimes {
  public:
   void Add(Duration time);
   uint64_t count() const { return count_; }
+  // Counts those above 300 ms.
+  uint64_t slow() const { return count_ - up_to_[5]; }
   net::Metric Describe() const;
 
  private:

@@ -22,6 +22,7 @@ void WriteTimes::Add(Duration time) {
   const auto bucket = static_cast<size_t>(std::ceil(std::log2(times) * kBucketsToDouble));
   ++counts_[std::min(bucket, kBuckets - 1)];
   sum_ += time;
+  if (time > kSecond / 2) ++slow_;
 }
 
 std::optional<double> WriteTimes::TakeP99() {

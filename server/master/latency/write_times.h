@@ -15,6 +15,8 @@ namespace jfs::master {
 class WriteTimes {
  public:
   void Add(Duration time);
+  // Counts those above half a second.
+  uint64_t slow() const { return slow_; }
 
   // Returns the time in seconds that 99 % of the changes since the last call took at most. It is up
   // to a fifth too high. Returns nothing if there were none.
@@ -28,6 +30,7 @@ class WriteTimes {
 
   std::array<uint64_t, kBuckets> counts_ = {}, taken_ = {};
   Duration sum_ = 0;
+  uint64_t slow_ = 0;
 };
 
 }  // namespace jfs::master

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 
 #include "core/net/master_list.h"
 #include "os/version.h"
@@ -141,6 +142,14 @@ void DescribeMasters(const Config& config, const node::NodeStatus& status,
       DescribeOther(status, peers, info.node, master);
     }
     AddStanding(info, master);
+  }
+}
+
+void AddTroubles(const std::vector<std::string>& troubles,
+                 ::jfs::jindo::MetaStatusResponseProto* out) {
+  for (MasterProto& master : *out->mutable_masters()) {
+    if (master.node() == out->answeredby() && !troubles.empty())
+      AddField(&master, "trouble", absl::StrJoin(troubles, "; "));
   }
 }
 

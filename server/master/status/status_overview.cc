@@ -147,12 +147,18 @@ void ShowVolume(const ns::VolumeInfo& volume, const blocks::VolumeHealth& health
 
 // Returns whether a live server has a problem.
 bool ShowServerProblems(const blocks::DataServerRegistry& servers, StatusOverview* out) {
-  uint64_t unready = 0, lost_and_found = 0;
+  uint64_t unready = 0, troubled = 0, lost_and_found = 0;
   bool unhealthy = false;
   for (const blocks::DataServerInfo& server : servers.live()) {
     if (!server.ready) ++unready;
     lost_and_found += server.lost_and_found;
     unhealthy = unhealthy || !server.healthy();
+    if (server.ready && !server.problem.empty()) ++troubled;
+  }
+  if (troubled > 0) {
+    Notice(out, Mood::kWarning,
+           CountThings(troubled, "data server has", "data servers have") +
+               " a problem. The table of data servers names it.");
   }
   if (unready > 0) {
     Notice(out, unready == servers.live().size() ? Mood::kBad : Mood::kWarning,
@@ -236,6 +242,10 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
   if (sources.node.raft.disk_low) {
     Notice(out, Mood::kBad,
            "The disk of this master is nearly full. Writes stop when that is so on most masters.");
+  }
+  if (sources.troubles != nullptr) {
+    for (const std::string& trouble : sources.troubles->List())
+      Notice(out, Mood::kWarning, Concat("This master has trouble: ", trouble, "."));
   }
   if (sources.node.superseded) {
     Notice(out, Mood::kBad,

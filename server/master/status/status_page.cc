@@ -218,7 +218,7 @@ void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapsh
   Gauge(out, "jfs_data_servers_live", "Data servers that send heartbeats to this master.",
         static_cast<double>(servers.live().size()));
   Gauge(out, "jfs_data_servers_unhealthy",
-        "Live data servers that are not ready, have no good disk, or whose store is failing.",
+        "Live data servers that are not ready, are slow, have no good disk, or whose store fails.",
         static_cast<double>(unhealthy));
   Gauge(out, "jfs_data_servers_failed_disks", "Failed disks of the live data servers.",
         static_cast<double>(failed_disks));
@@ -381,6 +381,7 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
   if (sources.audit != nullptr) DescribeAudit(sources.audit->file().counts(), out.get());
   DescribeSecurity(sources, out.get());
+  if (sources.troubles != nullptr) sources.troubles->Measure(out.get());
   if (sources.steps != nullptr) out->metrics.push_back(sources.steps->Describe());
   if (sources.writes != nullptr) out->metrics.push_back(sources.writes->Describe());
   out->overview = DescribeOverview(sources, *out);

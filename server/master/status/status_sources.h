@@ -18,6 +18,7 @@
 #include "server/master/rpc/rpc_call.h"
 #include "server/master/status/block_census.h"
 #include "server/master/status/mirror_status.h"
+#include "server/master/status/trouble_watch.h"
 
 namespace jfs::master {
 
@@ -40,6 +41,7 @@ struct StatusSources {
   size_t overdue_objects = 0;
   size_t open_calls = 0;
   uint64_t kms_failures = 0;
+  const TroubleWatch* troubles = nullptr;
 };
 
 }  // namespace jfs::master
