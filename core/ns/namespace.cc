@@ -159,10 +159,10 @@ const Caller& EffectiveCaller(const State& state, const Caller& caller,
 template <typename Op>
 bool IsRestoring(const Op& op) {
   if constexpr (std::is_same_v<Op, Rename2>) {
-    return op.target.find(kRestoringPrefix) != std::string::npos;
-  } else if constexpr (std::is_same_v<Op, Mkdirs> || std::is_same_v<Op, AddBlock> ||
-                       std::is_same_v<Op, SetXAttr>) {
-    return op.path.find(kRestoringPrefix) != std::string::npos;
+    return IsRestoringPath(op.source) || IsRestoringPath(op.target);
+  } else if constexpr (std::is_same_v<Op, Mkdirs> || std::is_same_v<Op, Create> ||
+                       std::is_same_v<Op, AddBlock> || std::is_same_v<Op, SetXAttr>) {
+    return IsRestoringPath(op.path);
   } else {
     return false;
   }
@@ -193,10 +193,12 @@ absl::StatusOr<Reply> ExecuteInNamespace(Transaction* tx, const Command& command
     return Refuse(Code::kMigrating, {tx->state().migration.record().source});
   if (!command.caller.superuser || !tx->state().HasVersion(kVersion050) || !IsRestoring(op))
     return Execute(tx, CallContext{caller, root}, op);
-  const SetLimits lifted = LiftForRestore(tx->limits());
-  tx->set_lifted_limits(&lifted);
+  State& state = tx->state();
+  SetLimits limits = std::exchange(state.limits, LiftForRestore(state.limits));
+  state.restoring = true;
   absl::StatusOr<Reply> reply = Execute(tx, CallContext{caller, root}, op);
-  tx->set_lifted_limits(nullptr);
+  state.restoring = false;
+  state.limits = std::move(limits);
   return reply;
 }
 

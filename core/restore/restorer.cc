@@ -234,7 +234,7 @@ absl::Status Restorer::Swap() {
   absl::Status swapped = client_->Apply(set_aside);
   if (swapped.ok()) swapped = client_->Apply(deliver);
   if (swapped.ok()) return swapped;
-  // A quota must not leave the target missing. Neither call can overwrite or delete anything.
+  // The target should not stay missing. Neither call can overwrite or delete anything.
   client_->Apply(ns::Rename2{set_aside.target, pinned_target_}).IgnoreError();
   if (client_->Apply(ns::Delete{ById(keeper_id)}).ok()) return swapped;
   return absl::Status(swapped.code(),

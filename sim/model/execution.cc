@@ -128,13 +128,23 @@ void ReferenceNamespace::Execution::Add(const Names& names, Node node,
       const Count count = CountAll(tree.root);
       objects += count.names() + count.files;
     }
-    if (objects >= limit)
+    if (objects >= limit && !restoring())
       throw IOException(
           absl::StrCat("Exceeded the configured number of objects ", limit, " in the filesystem."));
   }
-  CheckQuota(root(), parent, ChargeOf(std::make_shared<Node>(node)));
+  if (!restoring()) CheckQuota(root(), parent, ChargeOf(std::make_shared<Node>(node)));
   Inherit(*Find(root(), parent), unmasked, &node);
   Put(names, std::make_shared<Node>(node));
+}
+
+bool ReferenceNamespace::Execution::restoring() const {
+  const ns::Operation& call = command_.operation;
+  std::string paths;
+  if (const auto* const one = std::get_if<ns::Mkdirs>(&call)) paths = one->path;
+  if (const auto* const one = std::get_if<ns::Create>(&call)) paths = one->path;
+  if (const auto* const one = std::get_if<ns::AddBlock>(&call)) paths = one->path;
+  if (const auto* const one = std::get_if<ns::Rename2>(&call)) paths = one->source + one->target;
+  return finalized() && command_.caller.superuser && paths.find("/.restoring-") != paths.npos;
 }
 
 void ReferenceNamespace::Execution::CheckLimits(const Names& parent, const std::string& name,
@@ -147,7 +157,7 @@ void ReferenceNamespace::Execution::CheckLimits(const Names& parent, const std::
   }
   const Tree directory = Find(state_.trees.at(ns_).root, parent);
   const uint64_t items = directory == nullptr ? 0 : directory->children.size();
-  if (new_in_parent && items >= limits.max_directory_items) {
+  if (new_in_parent && items >= limits.max_directory_items && !restoring()) {
     throw DirectoryFull(absl::StrCat("The directory item limit of ", Join(parent),
                                      " is exceeded: limit=", limits.max_directory_items,
                                      " items=", items));

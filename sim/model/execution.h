@@ -141,6 +141,8 @@ class ReferenceNamespace::Execution {
 
  private:
   bool finalized() const { return state_.version.value_or(ns::kNewestVersion) >= ns::kVersion050; }
+  // Returns whether quotas and limits are lifted for this command.
+  bool restoring() const;
 
   // Returns the tree of the call's namespace. REQUIRES: it exists.
   Tree& root();

@@ -110,7 +110,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
     more.names -= freed.names;
     more.space -= freed.space;
   }
-  CheckQuota(root(), ParentOf(target.names), more, CommonDepth(source, target));
+  if (!restoring()) CheckQuota(root(), ParentOf(target.names), more, CommonDepth(source, target));
   Put(source.names, nullptr);
   Put(target.names, moved);
   return std::monostate{};

@@ -120,8 +120,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::AddBlock& call) {
   file.last_block_open = false;
   file.truncate_last_to.reset();
   Update(found.names, file);
-  CheckQuota(root(), ParentOf(found.names),
-             {0, static_cast<int64_t>(file.block_size * file.replication)});
+  if (!restoring())
+    CheckQuota(root(), ParentOf(found.names),
+               {0, static_cast<int64_t>(file.block_size * file.replication)});
   file.blocks.push_back({state_.next.block++, state_.next.generation_stamp++, 0});
   file.last_block_open = true;
   file.server = WritersOf(call.server, file.replication);

@@ -58,12 +58,8 @@ def test_an_overwritten_table_comes_back_in_place(check, nameraft, home, work):
     check.prints("a table with snapshots", "has snapshots", restore())
     nameraft("snapshot", "delete", "/lake/table", "s").must()
 
-    nameraft("quota", "/lake", "--space", "1m").must()
-    check.prints("a quota that is too small", "quota of /lake is exceeded", restore())
-    check.reads("the present table stays", nameraft("fs", "-cat", "/lake/table/new"), new)
-    check.prints("another moment meanwhile", "is unfinished", nameraft("restore", "/lake/table"))
-    # It has no room for a block that is being written, nor for both tables.
-    nameraft("quota", "/lake", "--space", 3 * 2_500_000).must()
+    # The parent is over its quotas, with either table.
+    nameraft("quota", "/lake", "--names", 1, "--space", 1).must()
     replaced = re.search(r"What was there is now (\S+)\.", restore().must())[1]
     check.that("the attributes", describe(nameraft, "/lake/table") == before, describe(nameraft, "/lake/table") + before)
     check.reads("the data", nameraft("fs", "-cat", "/lake/table/part/file"), old)
@@ -86,7 +82,9 @@ def test_a_killed_restore_resumes(check, nameraft, home, work):
     tree.mkdir()
     for number in range(60):
         random_file(tree / str(number), 1000)
-    fs(nameraft, f"-put {tree} /{name}")
+    fs(nameraft, f"-mkdir /{name}")
+    earlier = mirrored_position(nameraft)
+    fs(nameraft, f"-rmdir /{name}", f"-put {tree} /{name}")
     before = describe(nameraft, f"/{name}")
     fs(nameraft, f"-rm -r /{name}")
     staged = lambda: dict(re.findall(r"/tree/(\d+) +(\d+)", nameraft("fs", "-stat", "/tree/%n %Y", "/.restoring-*/.restoring-tree/*").out))
@@ -98,6 +96,7 @@ def test_a_killed_restore_resumes(check, nameraft, home, work):
             return staged() or first.poll() is not None
         wait_for("some files", has_begun, pause=0)
     check.prints("an incomplete tree is not visible", "No such file", nameraft("fs", "-ls", f"/{name}"))
+    check.prints("another moment meanwhile", "is unfinished", nameraft("restore", f"/{name}", "--at", earlier))
     written = lambda: (home / "store").glob("**/*_*")
     done, objects = len(staged()), len(list(written()))
     check.prints("the second run", "1 directory and 60 files", nameraft("restore", f"/{name}"))
@@ -112,14 +111,14 @@ def test_limits_for_new_files_do_not_bar_a_restore(check, nameraft, home, work):
     fs(nameraft, f"-D dfs.blocksize=1048576 -put {file} /file", "-rm /file")
     # Renames make a path longer than any call could name.
     deep = "/".join(["d" * 250] * 20)
-    fs(nameraft, f"-mkdir -p /t/{deep} /u/{deep} /t/a /t/b", f"-D dfs.blocksize=1048576 -put {file} /u/{deep}/f", f"-mv /u /t/{deep}",
+    fs(nameraft, f"-mkdir -p /t/{deep} /u/{deep} /t/a /t/b /t/c /t/d", f"-D dfs.blocksize=1048576 -put {file} /u/{deep}/f", f"-mv /u /t/{deep}",
        *(f"-setfattr -n user.{name} -v {'v' * 200} /t" for name in "abc"))
     tree = nameraft("fs", "-count", "/t").must() + nameraft("fs", "-getfattr", "-d", "/t").must()
     fs(nameraft, "-rm -r /t")
     nameraft("local", "stop").must()
     for conf in home.glob("conf/master-*.cfg"):
         conf.write_text(conf.read_text() + "".join(f"dfs.namenode.fs-limits.{line}\n" for line in (
-            "min-block-size=4194304", "max-xattrs-per-inode=2", "max-xattr-size=100")))
+            "min-block-size=4194304", "max-xattrs-per-inode=2", "max-xattr-size=100", "max-directory-items=4")))
     nameraft("local", "start").must()
     wait_for("the new limit", lambda: not nameraft("fs", "-D", "dfs.blocksize=1048576", "-put", "-f", file, "/probe").ok)
     check.prints("the restore", "1 file got the default replication", nameraft("restore", "/file"))

@@ -5,10 +5,14 @@
 
 namespace jfs::ns {
 
-// Begins the names under which a restore builds a tree. The limits on paths, directory items,
-// blocks and extended attributes do not apply to a superuser's path with such a component, since an
-// old tree may exceed them.
+// Begins the names under which a restore builds a tree. Quotas and the limits on paths, directory
+// items, blocks and extended attributes do not apply to a superuser's call with such a path, since
+// an old tree may exceed them.
 inline constexpr std::string_view kRestoringPrefix = "/.restoring-";
+
+inline bool IsRestoringPath(std::string_view path) {
+  return path.find(kRestoringPrefix) != std::string_view::npos;
+}
 
 }  // namespace jfs::ns
 

@@ -33,7 +33,7 @@ std::optional<Reply> CheckQuota(const State& state, const Directory* from,
   if (change.space > 0 && PassesAllNumbers(state, change.space)) {
     return Refuse(Code::kSpaceUncountable, {});
   }
-  if (state.IsMigrating(from)) return std::nullopt;
+  if (state.restoring || state.IsMigrating(from)) return std::nullopt;
   if (const uint64_t limit = state.limits.site.max_objects;
       limit != 0 && common == nullptr && change.names > 0) {
     // HDFS counts inodes and blocks. Most files have one block, and the state has no total of them.

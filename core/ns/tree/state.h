@@ -106,6 +106,7 @@ struct State {
   SchemaRecord schema;
   CountersRecord counters;
   SetLimits limits;
+  bool restoring = false;  // during one command: no quota applies, see kRestoringPrefix
   // Hashes of the meta rows as they were last written. 0: not written yet.
   uint64_t schema_row_hash = 0, counters_row_hash = 0, limits_row_hash = 0;
   uint64_t state_hash = 0;
@@ -214,9 +215,7 @@ class Transaction {
   SnapshotTable& snapshots() { return state_.snapshots; }
   kv::WriteBatch* batch() { return batch_; }  // for index rows
   DirectoryTree& tree() { return state_.tree; }
-  const SetLimits& limits() const { return lifted_ != nullptr ? *lifted_ : state_.limits; }
-  // While it is not null, limits() returns this.
-  void set_lifted_limits(const SetLimits* limits) { lifted_ = limits; }
+  const SetLimits& limits() const { return state_.limits; }
   // What the masters' clocks showed for this entry, which can go back. Use it for deadlines.
   WallMillis clock() const { return state_.HasVersion(kVersion050) ? clock_ : wall(); }
   // For timestamps. It never goes back, so it stands still after a clock was ahead.
@@ -323,7 +322,6 @@ class Transaction {
   std::pair<SnapshotId, size_t> known_for_;  // the next id and the number of snapshots
   absl::Status status_;
   std::optional<WallMillis> source_time_;
-  const SetLimits* lifted_ = nullptr;
   bool changed_ = false;
   bool recording_;
 };

@@ -310,6 +310,9 @@ class RestoreTurn {
     const restore::OldTree tree = restore::OldTree::Find(rows, root, table_).value();
     if (dice_->Percent(15)) Race(tree, restore::OldTree::Find(rows, root, home_).value());
     if (IsRestored()) return Compare(before);
+    // The parent is over its quota, so that a rename which respects it could not be taken back.
+    if (cluster_.masters.state().cluster_version() > ns::kVersion040 && dice_->Percent(30))
+      cluster_.Require(ns::SetQuota{home_, 1, 1});
     absl::StatusOr<restore::Restorer::Outcome> outcome;
     const auto attempt = [&] {
       for (bool again = true; again;) {
