@@ -214,7 +214,7 @@ TEST_F(DataServerRegistryTest, AServerWhoseStoreFailsIsTheLastChoice) {
   EXPECT_EQ(servers_.RankFor(1, 3).size(), 2u);
 }
 
-TEST(DataServerRegistryTest, TheLikelyCauseOfASlowLinkIsAvoided) {
+TEST(SlowServersTest, TheLikelyCauseOfASlowLinkIsAvoided) {
   DataServerRegistry servers;
   Micros now(kSecond);
   const auto slow_after = [&](const std::map<std::string, std::vector<std::string>>& reports) {

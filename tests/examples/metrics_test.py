@@ -107,8 +107,9 @@ class MetricsTest(unittest.TestCase):
         self.cluster("start", "--mirror")
         conf = f"{self.folder}/conf/master-1.cfg"
         self.run_program(f"{self.folder}/bin/jindo", "fs", "--conf", conf, "-mkdir", "jfs://test/a")
-        # Only data servers print those of their caches and disks.
-        self.wait_for({name for name in used - of_recovery if not name.startswith(("jfs_data_cache_", "jfs_data_disk_"))})
+        # Only data servers print these. tests/integration/test_trouble.py reads the last three.
+        of_data = tuple(f"jfs_data_{name}" for name in ("cache_", "disk_", "slow_peers", "store_slow", "object_unreadable"))
+        self.wait_for({name for name in used - of_recovery if not name.startswith(of_data)})
 
         self.cluster("kill-all")
         self.cluster("wipe")

@@ -14,6 +14,7 @@
 namespace jfs::blocks {
 namespace {
 
+constexpr size_t kMostFailedObjects = 16;
 constexpr Duration kWriteProbeInterval = 30 * kSecond, kRecheckInterval = 10 * kSecond;
 
 std::string NameInVolume(const std::string& volume_id, const std::string& name) {
@@ -63,7 +64,7 @@ absl::Status Volume::ReadObject(const ObjectId& id, uint64_t object_bytes, uint6
       NoteTime(&reads_, to->size(), began);
     } else if (!absl::IsNotFound(status) && !absl::IsOutOfRange(status)) {
       const MonitorLock lock(*monitor_);
-      if (failed_object_.empty()) failed_object_ = NameOf(id);
+      if (failed_objects_.size() < kMostFailedObjects) failed_objects_.insert(NameOf(id));
     }
     return status;
   };
@@ -119,8 +120,8 @@ void Volume::RecheckFailedRead() {
   std::string name;
   {
     const MonitorLock lock(*monitor_);
-    if (failed_object_.empty() || !read_error_.ok() || env_->Now() < next_recheck_) return;
-    name = failed_object_;
+    if (failed_objects_.empty() || !read_error_.ok() || env_->Now() < next_recheck_) return;
+    name = *failed_objects_.begin();
   }
   char byte = 0;
   absl::Status read = store().Read(name, 0, 1, &byte);
@@ -130,9 +131,12 @@ void Volume::RecheckFailedRead() {
   const MonitorLock lock(*monitor_);
   if (!read.ok() && object_error_.ok())
     env_->Log(Env::Severity::kError, Concat("an object cannot be read: ", read.message()));
-  if (read.ok()) failed_object_.clear();
-  object_error_ = read;
-  next_recheck_ = env_->Now() + kRecheckInterval;
+  if (read.ok()) {
+    failed_objects_.erase(name);
+  } else {
+    next_recheck_ = env_->Now() + kRecheckInterval;
+  }
+  if (!read.ok() || failed_objects_.empty()) object_error_ = read;
 }
 
 void Volume::NoteUpload(const absl::Status& result) {

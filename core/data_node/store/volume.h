@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -62,7 +63,7 @@ class Volume {
   bool slow() const;
   // Returns whether the store works, but keeps failing for one of its objects.
   bool has_unreadable_object() const;
-  // Repeats the last read that has failed, to find that out. Call it about once a second.
+  // Repeats a read that has failed, to find that out. Call it about once a second.
   void RecheckFailedRead();
   // Takes the result of an upload that has reached the store.
   void NoteUpload(const absl::Status& result);
@@ -121,8 +122,8 @@ class Volume {
   absl::Status read_error_, write_error_;
   bool read_failed_ = false;
   mutable SlowWatch reads_, uploads_;
-  mutable std::string failed_object_;  // empty: none
-  absl::Status object_error_;          // if that has failed again
+  mutable std::set<std::string> failed_objects_;  // some of them
+  absl::Status object_error_;                     // if one has failed again
   Micros next_recheck_;
   StoreRole role_ = StoreRole::kUnknown;
   uint32_t claims_ = 0;
