@@ -80,7 +80,10 @@ absl::Status RecoverCluster(const ServiceFlags& flags, const daemon::Settings& s
     master::SayHowToStart(config);
   } else if (!stopped.empty()) {
     for (const net::HostPort& address : stopped)
-      spdlog::info(Concat("next, start the master at ", address.ToString()));
+      spdlog::info(Concat("next, start the master at ", address.ToString(),
+                          address == config.own_client
+                              ? ""
+                              : ", after 'nameraft master reset' there if it still has files"));
   } else {
     spdlog::info("waiting for the masters to restart");
     JFS_RETURN_IF_ERROR(AwaitRecoveredLeader(config, flags.timeout_seconds * kSecond));

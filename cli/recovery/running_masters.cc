@@ -9,6 +9,7 @@
 #include "net/event_loop.h"
 #include "net/security/kerberos.h"
 #include "os/system_names.h"
+#include "spdlog/spdlog.h"
 
 namespace jfs::cli {
 namespace {
@@ -17,7 +18,7 @@ using Status = ::jfs::jindo::MetaStatusResponseProto;
 
 constexpr absl::Duration kPollInterval = absl::Milliseconds(200);
 
-Result<Status> AskAsMaster(const master::Config& config, const net::HostPort& address) {
+rpc::IpcClient::Options AsMaster(const master::Config& config, const net::HostPort& address) {
   rpc::IpcClient::Options options{.addresses = {address}, .user = os::ProcessUser()};
   options.pinned = true;
   options.connect_timeout = options.answer_timeout = options.give_up_after = kAskTimeout;
@@ -26,7 +27,11 @@ Result<Status> AskAsMaster(const master::Config& config, const net::HostPort& ad
     options.sasl =
         security::StartKerberos({kerberos->masters, kerberos->protections, kerberos->keytab});
   }
-  rpc::IpcClient client(options);
+  return options;
+}
+
+Result<Status> AskAsMaster(const master::Config& config, const net::HostPort& address) {
+  rpc::IpcClient client(AsMaster(config, address));
   const rpc::IpcClient::Result result =
       client.Call(rpc::kJindoProtocol, "metaStatus", ::jfs::jindo::MetaStatusRequestProto());
   if (const Result<void> call = client::CheckResponse(result); !call.ok()) return call.failure();
@@ -44,17 +49,27 @@ absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::C
       stopped.push_back(address);
       continue;
     }
-    const Result<Status> status = AskAsMaster(config, address);
+    Result<Status> status = AskAsMaster(config, address);
+    if (status.ok() && OwnFieldOf(*status, "unused") == "1" &&
+        OwnFieldOf(*status, "serving") == "1") {
+      // Its first write would keep the empty cluster from yielding.
+      rpc::IpcClient client(AsMaster(config, address));
+      client::IpcChannel channel(&client);
+      if (client::FileSystem(&channel).SetSafeMode(true).ok())
+        spdlog::warn(
+            "the empty cluster is in safe mode now. To use it, run 'nameraft safemode leave'");
+      status = AskAsMaster(config, address);
+    }
     if (!status.ok()) {
       return absl::FailedPreconditionError(Concat("the master at ", address.ToString(),
                                                   " does not say whether it has files (",
                                                   status.failure().message, "). Stop it first"));
     }
     if (OwnFieldOf(*status, "unused") != "1") {
-      return absl::FailedPreconditionError(
-          Concat("the master at ", address.ToString(),
-                 " is running, and may have files. Stop all masters first, or use 'nameraft "
-                 "restore' to bring back only a path"));
+      return absl::FailedPreconditionError(Concat(
+          "the master at ", address.ToString(),
+          " is running, and may have files or an earlier recovery: see 'nameraft status'. To "
+          "replace them, stop and reset it first"));
     }
   }
   return stopped;
@@ -83,7 +98,7 @@ absl::Status AwaitRecoveredLeader(const master::Config& config, Duration timeout
   }
   return absl::DeadlineExceededError(
       "this disk is prepared, but the new cluster has no leader yet. Do not repeat the recovery: "
-      "'nameraft master status --explain' shows what the masters wait for");
+      "'nameraft status' shows what the masters wait for");
 }
 
 }  // namespace jfs::cli

@@ -13,7 +13,8 @@
 namespace jfs::cli {
 
 // Returns the client addresses of the masters that do not run. FailedPrecondition if one runs and
-// does not say that it is unused: it may have changes that the source of the recovery lacks.
+// does not say that it is unused: it may have changes that the source of the recovery lacks. An
+// unused cluster that takes writes is put into safe mode.
 absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::Config& config);
 
 // Returns whether a master listens at `address` within the pause of one that has yielded.

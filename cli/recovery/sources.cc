@@ -39,6 +39,7 @@ absl::Status ReadMirrorSpan(const ServiceFlags& flags, const daemon::Settings& s
   if (!copy.has_value()) return absl::NotFoundError("its first backfill has not finished");
   out->position = mirror::PositionOf(copy->lineage, copy->last);
   out->time = copy->carried.wall;
+  if (copy->carried.files == 0) out->note = "it has no files at its latest position";
   out->oldest_position = fence.slot.floor.position;
   out->oldest_time = fence.slot.floor.changed;
   return absl::OkStatus();

@@ -41,6 +41,7 @@ class DataServer : public daemon::Daemon {
   // Leaves the cluster as blocks::Drainer does, and stops the loop.
   void Drain() override;
   absl::Status fatal() const override { return absl::OkStatus(); }
+  std::function<absl::Status()> TakeRestart() override;
 
   uint16_t data_port() const { return parts_->data->port(); }
   uint16_t ipc_port() const { return ipc_->port(); }
@@ -75,6 +76,9 @@ class DataServer : public daemon::Daemon {
   absl::Status OpenNode(const Config& config, const rpc::IpcClient::Options& masters);
   void OnHeartbeat(size_t master, const ::jfs::jindo::ReportDataServerResponseProto& answer);
   void Publish();
+  // Returns whether it has joined its cluster in this run, has done nothing for it, and now finds
+  // other masters. That happens if it has started beside empty masters, before their recovery.
+  bool HasJoinedInVain() const;
 
   net::EventLoop* const loop_;
   const std::shared_ptr<net::MasterList> masters_;
@@ -87,6 +91,7 @@ class DataServer : public daemon::Daemon {
   net::EventLoop::TimerId timer_;
   std::thread drain_;
   std::atomic<bool> stopping_ = false;
+  std::vector<std::string> staging_dirs_;  // only if it had no cluster at its start
 };
 
 }  // namespace jfs::data_server

@@ -134,7 +134,13 @@ void Master::CreateServices() {
   admin_.emplace(&config_, driver, &facts_, &*namenode_, [this](auto* out) {
     DescribeMasters(config_, driver_->status(), driver_->peers(),
                     status_.WithTimeLeft(driver_->Mirror()), out);
-    AddTroubles(troubles_.List(), out);
+    std::vector<std::string> troubles = troubles_.List();
+    if (const NodeId rival = driver_->status().raft.rival; rival != NodeId{}) {
+      troubles.push_back(Concat("it is prepared for a recovery, but master ", rival.value,
+                                " has another cluster, or is prepared too. Stop and reset the one "
+                                "that you do not want"));
+    }
+    AddTroubles(troubles, out);
   });
   backup_service_.emplace(driver, &*backups_, [this] {
     return BackupService::Conditions{.in_cluster = driver_->cluster() != ClusterId{},

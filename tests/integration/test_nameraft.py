@@ -36,7 +36,7 @@ def test_clone_and_go_back(check, nameraft, home, work, port):
     check.reads("the copy", nameraft("fs", "-cat", "/copy"), file)
     check.that("a moment before the cluster", nameraft("clone", "--at", "2 days ago", "--port", port + 70).returncode == 1)
     check.succeeds("a dry run beside the cluster", nameraft("recover", "--from", "mirror", "--dry-run"))
-    check.prints("a real one", "Stop all masters", nameraft("recover", "--from", "mirror"))
+    check.prints("a real one", "may have files", nameraft("recover", "--from", "mirror"))
     check.prints("a reset", "locked", nameraft("master", "reset", "--force"))
     latest = mirrored_position(nameraft)
 
@@ -119,6 +119,13 @@ def test_recovery_is_one_command_while_empty_masters_run(check, nameraft, cluste
             (cluster.directory / f"master-{number}").mkdir()
     for master in masters:
         master.start()
+    if source not in ("mirror", "disk"):
+        # Without a mirror the empty cluster serves, and a new data server joins it.
+        cluster("kill-data", "1")
+        for entry in (cluster.directory / "data-1").iterdir():
+            shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+        cluster("start")
+        wait_for("the empty cluster", lambda: cluster.jfs("-report").ok)
     wait_for("their first cluster", lambda: cluster.jfs("-metaStatus", "-detail").out.count("unused=1") == (2 if source == "disk" else 3))
     if source == "disk":
         masters[0].kill()

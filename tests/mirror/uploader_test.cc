@@ -192,7 +192,7 @@ TEST_F(UploaderTest, RefusesWhatAnotherClusterHolds) {
   const Leader* const leader = world.Elect({.cluster = "c2", .lineage = 1, .term = 9});
   world.RunFor(kMinute);
   ExpectRefused(leader, "belongs to another cluster (open, lineage 1, cluster c1");
-  ExpectRefused(leader, "run 'nameraft recover --from mirror' on one master");
+  ExpectRefused(leader, "'nameraft recover --from mirror' on one");
   EXPECT_FALSE(leader->admitted());
 }
 

@@ -92,4 +92,6 @@ absl::Status WriteClusterId(Disk* disk, uint64_t cluster) {
   return ReplaceFile(disk, kClusterFile, ClusterName(cluster) + "\n");
 }
 
+absl::Status RemoveClusterId(Disk* disk) { return disk->Remove(kClusterFile); }
+
 }  // namespace jfs::blocks

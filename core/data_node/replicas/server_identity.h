@@ -30,6 +30,8 @@ absl::StatusOr<bool> HasClusterId(Disk* disk, uint64_t cluster);
 // These replace the file durably, which also proves that the disk takes writes.
 absl::Status WriteServerId(Disk* disk, const std::string& id);
 absl::Status WriteClusterId(Disk* disk, uint64_t cluster);
+// Lets the server join any cluster. REQUIRES: it has no replica and has cached nothing.
+absl::Status RemoveClusterId(Disk* disk);
 
 }  // namespace jfs::blocks
 

@@ -106,9 +106,18 @@ absl::Status Volumes::RecordCluster(uint64_t cluster) {
   return any;
 }
 
+bool Volumes::has_foreign_masters() const {
+  const MonitorLock lock(*monitor_);
+  return foreign_masters_;
+}
+
 absl::Status Volumes::CheckCluster(const ns::VolumeList& list) {
   const uint64_t ours = masters_->cluster();
   const uint64_t theirs = list.volumes.empty() ? 0 : ClusterOf(list.volumes.front().id);
+  {
+    const MonitorLock lock(*monitor_);
+    foreign_masters_ = ours != 0 && theirs != 0 && ours != theirs;
+  }
   if (ours == 0 || ours == theirs || bugs_.Has(PlantedBug::kD32ClusterNotChecked)) {
     return absl::OkStatus();
   }

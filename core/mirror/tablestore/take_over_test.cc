@@ -169,19 +169,18 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
         CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, {c.own_chain}, claims);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
-    // Every refusal also says what to do. A cluster in recovery is refused 'nameraft mirror
-    // disable'; one that has claimed its mirror is not.
+    // Every refusal also says what to do.
     const bool refused = c.kind == Kind::kRefused;
     const auto says = [](const TakeOver& checked, const char* text) {
       return checked.problem.find(text) != std::string::npos;
     };
-    EXPECT_EQ(says(take, "mirror disable"), refused && !claims) << take.problem;
+    EXPECT_EQ(says(take, "nameraft recover"), refused && !claims) << take.problem;
     EXPECT_EQ(says(take, "stays readable"), refused && claims) << take.problem;
     EXPECT_EQ(says(take, "a new, empty"), refused && claims) << take.problem;
     const TakeOver later =
         CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, {c.own_chain}, false);
     EXPECT_EQ(static_cast<int>(later.kind), static_cast<int>(c.kind)) << later.problem;
-    EXPECT_EQ(says(later, "mirror disable"), refused) << later.problem;
+    EXPECT_EQ(says(later, "nameraft recover"), refused) << later.problem;
     EXPECT_FALSE(says(later, "stays readable")) << later.problem;
     if (take.kind != Kind::kChange) continue;
     Fence want = *c.fence;

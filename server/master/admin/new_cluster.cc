@@ -43,6 +43,7 @@ constexpr uint64_t kCheckpoint = 1;
 constexpr uint64_t kSteps = 10;
 constexpr uint64_t kShownBytes = uint64_t{256} << 20;
 constexpr absl::Duration kPollInterval = absl::Milliseconds(100);
+constexpr char kUnused[] = "unused";  // the suffix of what a master has yielded
 
 std::string TimeText(WallMillis time) {
   return absl::FormatTime("%Y-%m-%d %H:%M:%S UTC",
@@ -335,24 +336,30 @@ absl::StatusOr<std::string> SetDiskAside(const Config& config) {
 }
 
 absl::Status YieldDisk(std::shared_ptr<MetaDirectory> meta) {
-  JFS_ASSIGN_OR_RETURN(const std::string aside, meta->SetAside("unused"));
-  const MetaDirectory unlocked(meta->path());
+  JFS_ASSIGN_OR_RETURN(const std::string aside, meta->SetAside(kUnused));
+  const std::string path = meta->path();
   meta.reset();
-  spdlog::warn(
-      Concat("this master has never had a file, and yields to a recovery. Its log and "
-             "state are in ",
-             aside));
+  spdlog::warn(Concat(
+      "this master has never had a file, and yields to a recovery. Its log and state are in ",
+      aside));
   absl::SleepFor(absl::Microseconds(node::NodeStatus::kYieldPause));
-  for (uint64_t polls = 0; unlocked.IsRequested() || unlocked.IsRestoring(); ++polls) {
-    if (polls % 300 == 0)
-      spdlog::warn("waiting for 'nameraft recover' on this machine. If it has failed, repeat it");
-    absl::SleepFor(kPollInterval);
+  for (uint64_t polls = 0;; ++polls, absl::SleepFor(kPollInterval)) {
+    MetaDirectory unlocked(path);
+    if (unlocked.IsRequested()) {
+      if (polls % 300 == 0) spdlog::info("waiting for 'nameraft recover' on this machine");
+      continue;
+    }
+    if (!unlocked.IsRestoring()) return absl::OkStatus();
+    // The next attempt may be on another machine, and needs this master.
+    const absl::Status emptied = unlocked.SetAside(kUnused).status();
+    if (absl::IsUnavailable(emptied)) continue;
+    spdlog::warn("the recovery has failed, so this master starts empty again");
+    return emptied;
   }
-  return absl::OkStatus();
 }
 
 bool HasYielded(const Config& config) {
-  return access(JoinPath(config.meta_dir, "set-aside-unused").c_str(), F_OK) == 0;
+  return access(JoinPath(config.meta_dir, Concat("set-aside-", kUnused)).c_str(), F_OK) == 0;
 }
 
 void SayHowToStart(const Config& config) {

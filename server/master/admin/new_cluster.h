@@ -37,7 +37,7 @@ absl::Status RestoreLoaded(const Config& config,
 absl::StatusOr<std::string> SetDiskAside(const Config& config);
 
 // Sets the directory of an unused master aside, unlocks it, and returns when the master may start
-// again: after a restore into the directory has finished, if there is one.
+// again: after a restore into the directory has ended, if there is one.
 absl::Status YieldDisk(std::shared_ptr<storage::MetaDirectory> meta);
 // Returns whether that has ever happened to this meta directory.
 bool HasYielded(const Config& config);
