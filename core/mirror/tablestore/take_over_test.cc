@@ -174,13 +174,13 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
     const auto says = [](const TakeOver& checked, const char* text) {
       return checked.problem.find(text) != std::string::npos;
     };
-    EXPECT_EQ(says(take, "nameraft recover"), refused && !claims) << take.problem;
+    EXPECT_EQ(says(take, "'nameraft "), refused && !claims) << take.problem;
     EXPECT_EQ(says(take, "stays readable"), refused && claims) << take.problem;
     EXPECT_EQ(says(take, "a new, empty"), refused && claims) << take.problem;
     const TakeOver later =
         CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, {c.own_chain}, false);
     EXPECT_EQ(static_cast<int>(later.kind), static_cast<int>(c.kind)) << later.problem;
-    EXPECT_EQ(says(later, "nameraft recover"), refused) << later.problem;
+    EXPECT_EQ(says(later, "'nameraft "), refused) << later.problem;
     EXPECT_FALSE(says(later, "stays readable")) << later.problem;
     if (take.kind != Kind::kChange) continue;
     Fence want = *c.fence;
