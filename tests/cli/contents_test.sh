@@ -114,7 +114,7 @@ stop_undelete_midway() {
   "$work/bin/jindo" jfs -undelete /put/many --threads 1 --conf "$work/cluster/conf/master-1.cfg" > "$work/undelete.out" 2>&1 &
   undelete=$!
   while kill -STOP "$undelete" 2> /dev/null; do
-    if [[ $(jindo fs -count '/.restoring-*/tree' 2> /dev/null | awk '{ print $2 }') =~ ^[1-9][0-9]?$ ]]; then return 0; fi
+    if [[ $(jindo fs -count '/.restoring-*/.restoring-tree' 2> /dev/null | awk '{ print $2 }') =~ ^[1-9][0-9]?$ ]]; then return 0; fi
     kill -CONT "$undelete"
     sleep 0.02
   done
