@@ -23,6 +23,7 @@
 #include "core/history/deleted_rows.h"
 #include "core/history/find_namespace.h"
 #include "core/mirror/position.h"
+#include "core/ns/api/restore_staging.h"
 #include "core/restore/restorer.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/jindo/proto/jindo.pb.h"
@@ -95,7 +96,7 @@ absl::StatusOr<PathEvent> ChooseDeletion(const PathHistory& history, std::option
     if (event->kind == Kind::kDeleted) return *event;
     // An earlier attempt may have set the path aside.
     if (event->kind == Kind::kMovedAway && !returned.contains(event->entry.id()) &&
-        !absl::StrContains(event->other_path, Concat("/", restore::kReplacedPrefix))) {
+        event->other_path.find(ns::kReplacedPrefix) == std::string::npos) {
       return absl::FailedPreconditionError(Concat(
           "it was not deleted, but ", DescribeKind(*event), " at ", FormatMoment(event->moment),
           ". To copy it as it was before, use nameraft restore --at ",

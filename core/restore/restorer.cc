@@ -18,8 +18,7 @@ namespace jfs::restore {
 namespace {
 
 // The entries of the staging directory: the tree, and the files that are being written.
-constexpr std::string_view kTree = ".restoring-tree", kScratch = "scratch";
-static_assert(kTree.starts_with(ns::kRestoringPrefix.substr(1)));
+constexpr std::string_view kTree = "tree", kScratch = "scratch";
 
 ns::XAttrName RecordName() { return {ns::XAttrNamespace::kTrusted, "nameraft.restore"}; }
 
@@ -30,8 +29,9 @@ std::string ParentOf(const std::string& path) {
   return path.substr(0, std::max<size_t>(path.rfind('/'), 1));
 }
 
-std::string InRootOf(const Zone& zone, std::string_view name) {
-  return Concat(zone.path == "/" ? "" : zone.path, "/", name);
+// `prefix` begins with a slash.
+std::string InRootOf(const Zone& zone, std::string_view prefix, std::string_view id) {
+  return Concat(zone.path == "/" ? "" : zone.path, prefix, id);
 }
 
 ns::Mkdirs PrivateMkdir(std::string path) {
@@ -48,7 +48,7 @@ absl::StatusOr<Counts> AwaitJobs(Workers* workers, const absl::Status& submitted
 }  // namespace
 
 std::string Restorer::InStaging(std::string_view name) const {
-  return Concat(ById(record_->staging), "/", name);
+  return Concat(ById(record_->staging), ns::kRestoringPrefix, name);
 }
 
 absl::Status Restorer::ReadRecord() {
@@ -140,7 +140,8 @@ absl::Status Restorer::CheckParent() {
 
 absl::StatusOr<Restorer::Survey> Restorer::Check() {
   JFS_RETURN_IF_ERROR(CheckParent());
-  staging_path_ = InRootOf(zone_, absl::StrFormat(".restoring-%016x", Hash64(request_.target)));
+  staging_path_ =
+      InRootOf(zone_, ns::kRestoringPrefix, absl::StrFormat("%016x", Hash64(request_.target)));
   JFS_RETURN_IF_ERROR(ReadRecord());
 
   Survey survey;
@@ -224,7 +225,7 @@ absl::Status Restorer::Swap() {
   const ns::Rename2 deliver{InStaging(kTree), pinned_target_};
   if (!present.has_value() || !request_.replace) return client_->Apply(deliver);
 
-  const std::string keeper = InRootOf(zone_, Concat(kReplacedPrefix, present->id));
+  const std::string keeper = InRootOf(zone_, ns::kReplacedPrefix, Concat(present->id));
   const std::string name = target.substr(target.rfind('/'));
   JFS_ASSIGN_OR_RETURN(const ns::InodeId keeper_id, MakePrivateDirectory(keeper));
   record_->replaced[present->id] = keeper + name;

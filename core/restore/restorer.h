@@ -16,9 +16,6 @@
 
 namespace jfs::restore {
 
-// Begins the name of the directory that keeps what a restore has replaced.
-inline constexpr char kReplacedPrefix[] = ".replaced-";
-
 // Copies an old tree into the living namespace.
 //
 // The tree grows in a staging directory that only superusers can enter, and is renamed to its

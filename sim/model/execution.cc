@@ -144,7 +144,8 @@ bool ReferenceNamespace::Execution::restoring() const {
   if (const auto* const one = std::get_if<ns::Create>(&call)) paths = one->path;
   if (const auto* const one = std::get_if<ns::AddBlock>(&call)) paths = one->path;
   if (const auto* const one = std::get_if<ns::Rename2>(&call)) paths = one->source + one->target;
-  return finalized() && command_.caller.superuser && paths.find("/.restoring-") != paths.npos;
+  return finalized() && command_.caller.superuser &&
+         (paths.find("/.restoring-") != paths.npos || paths.find("/.replaced-") != paths.npos);
 }
 
 void ReferenceNamespace::Execution::CheckLimits(const Names& parent, const std::string& name,

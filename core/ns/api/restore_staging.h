@@ -5,13 +5,15 @@
 
 namespace jfs::ns {
 
-// Begins the names under which a restore builds a tree. Quotas and the limits on paths, directory
-// items, blocks and extended attributes do not apply to a superuser's call with such a path, since
-// an old tree may exceed them.
-inline constexpr std::string_view kRestoringPrefix = "/.restoring-";
+// These begin the names under which a restore builds a tree, and keeps what the tree has replaced.
+inline constexpr std::string_view kRestoringPrefix = "/.restoring-",
+                                  kReplacedPrefix = "/.replaced-";
 
+// Quotas and the limits on paths, directory items, blocks and extended attributes do not apply to a
+// superuser's call with such a path, since an old tree may exceed them.
 inline bool IsRestoringPath(std::string_view path) {
-  return path.find(kRestoringPrefix) != std::string_view::npos;
+  return path.find(kRestoringPrefix) != std::string_view::npos ||
+         path.find(kReplacedPrefix) != std::string_view::npos;
 }
 
 }  // namespace jfs::ns

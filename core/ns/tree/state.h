@@ -106,7 +106,7 @@ struct State {
   SchemaRecord schema;
   CountersRecord counters;
   SetLimits limits;
-  bool restoring = false;  // during one command: no quota applies, see kRestoringPrefix
+  bool restoring = false;  // during one command: no quota applies, see IsRestoringPath
   // Hashes of the meta rows as they were last written. 0: not written yet.
   uint64_t schema_row_hash = 0, counters_row_hash = 0, limits_row_hash = 0;
   uint64_t state_hash = 0;
