@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.concurrent.FutureTask;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -20,7 +19,7 @@ import org.apache.hadoop.fs.permission.FsPermission;
 /**
  * The client of bench/beside_hdfs. For each line {@code OPERATION DIRECTORY COUNT THREADS BYTES} of its input, it runs the
  * operation COUNT times, and prints the milliseconds for all of them, followed by what they found out. Settings come from -D.
- * The operation {@code neighbor} prints a percentile instead.
+ * The operation {@code neighbor} prints 0 when it has begun, and a percentile after the next line.
  *
  * <p>The files of a directory are called 0, 1 and so on. Each holds repetitions of {@code Loads.data}, so every read is verified.
  */
@@ -127,21 +126,19 @@ public class Operations {
     return found;
   }
 
-  /** Writes files, and returns the 99th percentile of another user's mkdirs meanwhile, in milliseconds. */
-  static double neighborLatency(FileSystem fs, Path directory, int count, int threads, long bytes) throws Exception {
-    Path home = new Path(directory, "neighbor");
+  /** Makes directories until a line arrives on `input`, and returns the 99th percentile of their latency in milliseconds. */
+  static double neighborLatency(FileSystem fs, Path home, BufferedReader input) throws Exception {
     FileSystem.mkdirs(fs, home, FsPermission.getDirDefault());
     try (var neighbor = FileSystem.newInstance(fs.getUri(), fs.getConf(), "nobody")) {
       neighbor.mkdirs(new Path(home, "connected"));
-      var writers = new FutureTask<>(() -> run(fs, "write", directory, count, threads, bytes));
-      new Thread(writers).start();
+      System.out.println(0);
       List<Long> nanoseconds = new ArrayList<>();
       do {
         long start = System.nanoTime();
         neighbor.mkdirs(new Path(home, "" + nanoseconds.size()));
         nanoseconds.add(System.nanoTime() - start);
-      } while (!writers.isDone());
-      writers.get();
+      } while (!input.ready());
+      input.readLine();
       Collections.sort(nanoseconds);
       return nanoseconds.get(nanoseconds.size() * 99 / 100) / 1e6;
     }
@@ -156,7 +153,7 @@ public class Operations {
         int count = Integer.parseInt(words[2]), threads = Integer.parseInt(words[3]);
         long bytes = Long.parseLong(words[4]);
         if (words[0].equals("neighbor")) {
-          System.out.println(neighborLatency(fs, new Path(directory), count, threads, bytes));
+          System.out.println(neighborLatency(fs, new Path(directory), input));
           continue;
         }
         long start = System.nanoTime();
