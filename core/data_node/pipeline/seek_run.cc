@@ -55,6 +55,7 @@ absl::StatusOr<uint64_t> SeekRun::Extend(uint64_t at, Duration store_latency) {
   const uint64_t taken = at - std::min(first_, at);
   const uint64_t step = std::max(options.readahead_bytes / kStepsInWindow, options.page_bytes);
   // A client that outlasts a guess has often just not got to its next seek yet.
+  const Duration grace = store_latency / (guessed_ ? 2 : 8);
   const uint64_t grown = std::exchange(guessed_, false) ? taken + taken / 4 : 2 * taken;
   uint64_t run =
       taken < step / 2 ? step / 2 : std::max(grown, options.readahead_bytes / kCheapRunsInWindow);
@@ -67,7 +68,7 @@ absl::StatusOr<uint64_t> SeekRun::Extend(uint64_t at, Duration store_latency) {
   }
   // A client that has its bytes needs a moment to read them. One that wants more pays for that.
   if (taken > 0)
-    JFS_RETURN_IF_ERROR(CheckClient(std::clamp(store_latency / 8, kLeastGrace, kMostGrace)));
+    JFS_RETURN_IF_ERROR(CheckClient(std::clamp(grace, kLeastGrace, kMostGrace)));
   pause_ =
       guessed_ && run >= options.readahead_bytes / kCheapRunsInWindow ? kFirstPause : kLeastGrace;
   next_check_ = std::max(at + step / 2, first_ + run / 2);
