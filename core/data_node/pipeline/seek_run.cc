@@ -67,8 +67,7 @@ absl::StatusOr<uint64_t> SeekRun::Extend(uint64_t at, Duration store_latency) {
     scan_from_ = std::max(2 * last, options.readahead_bytes / 4);
   }
   // A client that has its bytes needs a moment to read them. One that wants more pays for that.
-  if (taken > 0)
-    JFS_RETURN_IF_ERROR(CheckClient(std::clamp(grace, kLeastGrace, kMostGrace)));
+  if (taken > 0) JFS_RETURN_IF_ERROR(CheckClient(std::clamp(grace, kLeastGrace, kMostGrace)));
   pause_ =
       guessed_ && run >= options.readahead_bytes / kCheapRunsInWindow ? kFirstPause : kLeastGrace;
   next_check_ = std::max(at + step / 2, first_ + run / 2);
