@@ -5,7 +5,6 @@ import java.util.List;
 import org.apache.hadoop.hdfs.DFSClient;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.protocol.LocatedBlock;
-import org.apache.hadoop.ipc.RemoteException;
 
 /**
  * Finds a path to a block of the held snapshot. The source is ahead of the replay, so the snapshot
@@ -75,7 +74,7 @@ final class BlockFinder {
       HdfsFileStatus status = Browser.find(source, path);
       if (status == null || status.getFileId() != block.file() || status.getLen() <= block.offset())
         return false;
-      List<LocatedBlock> located = locate(path);
+      List<LocatedBlock> located = Browser.locate(source, path, block.offset());
       if (located.isEmpty()) damaged = path;
       for (LocatedBlock one : located) {
         if (one.getBlock().getBlockId() != block.origin()) continue;
@@ -83,15 +82,6 @@ final class BlockFinder {
         return end >= block.offset() + bytes;
       }
       return false;
-    }
-
-    private List<LocatedBlock> locate(String path) throws IOException {
-      try {
-        return source.getLocatedBlocks(path, block.offset(), 1).getLocatedBlocks();
-      } catch (RemoteException e) {
-        if (e.getClassName().endsWith("IndexOutOfBoundsException")) return List.of();
-        throw e;
-      }
     }
   }
 }

@@ -9,6 +9,7 @@ import org.apache.hadoop.fs.UnresolvedLinkException;
 import org.apache.hadoop.hdfs.DFSClient;
 import org.apache.hadoop.hdfs.protocol.DirectoryListing;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
+import org.apache.hadoop.hdfs.protocol.LocatedBlock;
 import org.apache.hadoop.ipc.RemoteException;
 import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
 
@@ -75,5 +76,15 @@ final class Browser {
       if (!e.getClassName().endsWith("SnapshotException")) throw e;
     }
     return names;
+  }
+
+  /** Returns the block at an offset. A damaged snapshot can have none within a file's length. */
+  static List<LocatedBlock> locate(DFSClient client, String path, long offset) throws IOException {
+    try {
+      return client.getLocatedBlocks(path, offset, 1).getLocatedBlocks();
+    } catch (RemoteException e) {
+      if (e.getClassName().endsWith("IndexOutOfBoundsException")) return List.of();
+      throw e;
+    }
   }
 }

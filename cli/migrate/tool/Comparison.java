@@ -91,13 +91,14 @@ final class Comparison {
     if (!leftOut.contains(live)) return false;
     HdfsFileStatus theirs = Browser.find(source, path);
     if (theirs == null || theirs.isDirectory()) return false;
-    if (!path.equals(live) && !isDamaged(path)) return false;
+    if (!path.equals(live) && !isDamaged(path, theirs.getLen())) return false;
     System.out.println(path + " is left out.");
     return true;
   }
 
-  private boolean isDamaged(String path) {
+  private boolean isDamaged(String path, long length) {
     try {
+      if (length > 0 && Browser.locate(source, path, length - 1).isEmpty()) return true;
       digestOnSource(path);
       return false;
     } catch (IOException e) {

@@ -13,7 +13,10 @@ final class Damage extends IOException {
     super(why);
   }
 
-  /** Returns false for an outage of NameNodes or DataNodes, and for anything unknown. */
+  /**
+   * Returns false for an outage, and for anything unknown. A block is missing only if the NameNode
+   * says so, as in fsck. With DataNodes down, it does that after ten minutes by default.
+   */
   static boolean isShownBy(Throwable failure, DFSClient source) {
     if (!(failure instanceof BlockMissingException missing))
       return failure instanceof Damage
