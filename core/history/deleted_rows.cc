@@ -37,10 +37,7 @@ class Removal {
 
   void Add(const outbox::OutboxRow& row) {
     // What the entry of the deletion has moved elsewhere lives on.
-    absl::btree_set<ns::InodeId> living;
-    for (const outbox::RowChange& change : row.changes) {
-      living.insert(FindChild(change.key, change.after));
-    }
+    const absl::btree_set<ns::InodeId> living = FindLinkedInodes(row);
     // One entry of the log can remove several levels, whose keys are in any order.
     for (size_t known = 0; known != members_.size();) {
       known = members_.size();
@@ -90,11 +87,6 @@ class Removal {
 };
 
 }  // namespace
-
-absl::StatusOr<kv::MemoryStore> ReadDeletedRows(const KeptJournal& journal,
-                                                const PathEvent& deletion, uint64_t most_bytes) {
-  return ReadDeletedRows(journal, deletion, {deletion.moment}, most_bytes);
-}
 
 absl::StatusOr<kv::MemoryStore> ReadDeletedRows(const KeptJournal& journal,
                                                 const PathEvent& deletion,

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -42,9 +41,7 @@ bool ChangesAccess(const outbox::RowChange& change) {
 class EmptyingTracker {
  public:
   void Add(const Moment& moment, const outbox::OutboxRow& row) {
-    std::set<ns::InodeId> living;
-    for (const outbox::RowChange& change : row.changes)
-      living.insert(FindChild(change.key, change.after));
+    const auto living = FindLinkedInodes(row);
     Deletions deletions;
     for (const outbox::RowChange& change : row.changes) {
       ns::InodeId directory = 0;

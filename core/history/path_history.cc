@@ -288,6 +288,13 @@ ns::InodeId FindChild(std::string_view key, const std::optional<std::string>& va
   return IsOf(ns::Prefix::kEntry, key) ? FindInodeIdIn(value) : 0;
 }
 
+absl::btree_set<ns::InodeId> FindLinkedInodes(const outbox::OutboxRow& row) {
+  absl::btree_set<ns::InodeId> linked;
+  for (const outbox::RowChange& change : row.changes)
+    linked.insert(FindChild(change.key, change.after));
+  return linked;
+}
+
 absl::StatusOr<PathHistory> ReadPathHistory(const KeptJournal& journal,
                                             std::string_view namespace_name, std::string_view path,
                                             uint64_t most_bytes) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/container/btree_set.h"
 #include "absl/status/statusor.h"
 
 #include "core/history/kept_journal.h"
@@ -18,6 +19,8 @@ namespace jfs::history {
 ns::InodeId FindInodeId(const ns::EntryRecord& entry);
 // The same for a row. Returns 0 if it has no value, or is no entry.
 ns::InodeId FindChild(std::string_view key, const std::optional<std::string>& value);
+// Returns the inodes that have an entry among the changed rows afterwards, such as the moved ones.
+absl::btree_set<ns::InodeId> FindLinkedInodes(const outbox::OutboxRow& row);
 
 // One thing that has happened at a path.
 struct PathEvent {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <ranges>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -138,13 +139,25 @@ absl::Status HistoryChore::Inquire(const history::KeptJournal& journal, const st
                               " or other events"));
   }
   if (deletion == nullptr) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const history::DeletionStart start,
+                       FindDeletionStart(journal, *deletion, kInquiryBytes));
   JFS_ASSIGN_OR_RETURN(const kv::MemoryStore rows,
-                       ReadDeletedRows(journal, *deletion, kInquiryBytes));
-  // The journal has only the sum of the changes of one entry.
-  const uint64_t index = indexes[deletion->moment.sequence()];
-  if (std::ranges::count_if(committed.at(index).commands,
-                            [](const auto& one) { return one.changed; }) == 1) {
-    CheckDeleted(rows, deletion->entry_key, path, index - 1);
+                       ReadDeletedRows(journal, *deletion, start, kInquiryBytes));
+  const uint64_t first = indexes.lower_bound(start.moment.sequence())->second;
+  // The journal has only the sum of the changes of one entry. During a series of deletions, other
+  // calls may change attributes of the tree, or rename a directory above it.
+  const auto is_sole_deletion = [&](uint64_t index) {
+    auto changes = committed.at(index).commands |
+                   std::views::filter([](const auto& one) { return one.changed; });
+    return std::ranges::distance(changes) <= 1 &&
+           (index == indexes[deletion->moment.sequence()] ||
+            std::ranges::all_of(changes, [](const auto& one) {
+              return std::holds_alternative<ns::Delete>(one.command.operation);
+            }));
+  };
+  if (std::ranges::all_of(std::views::iota(first, indexes[deletion->moment.sequence()] + 1),
+                          is_sole_deletion)) {
+    CheckDeleted(rows, deletion->entry_key, path, first - 1);
     setting_.probes->Hit(Probe::kUndeletes);
   }
   return absl::OkStatus();

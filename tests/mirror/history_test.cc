@@ -152,6 +152,12 @@ std::map<std::string, std::string> Collect(const kv::View& view, const std::stri
   return rows;
 }
 
+// Without earlier deletions.
+absl::StatusOr<kv::MemoryStore> ReadAtOnce(const KeptJournal& journal, const PathEvent& deletion,
+                                           uint64_t most_bytes) {
+  return ReadDeletedRows(journal, deletion, {deletion.moment}, most_bytes);
+}
+
 TEST(PathHistoryTest, FollowsThePathAndNotTheFile) {
   MirroredWorld mirrored;
   ns::TestWorld& world = mirrored.world;
@@ -193,7 +199,7 @@ TEST(PathHistoryTest, NoticesThatTheLeaderWentOn) {
   const PathEvent deletion = mirrored.Events("/a/f").back();
   const KeptJournal later = mirrored.Open();
   mirrored.Forget();
-  EXPECT_TRUE(absl::IsAborted(ReadDeletedRows(later, deletion, kMemory).status()));
+  EXPECT_TRUE(absl::IsAborted(ReadAtOnce(later, deletion, kMemory).status()));
 }
 
 TEST(PathHistoryTest, BeginsBehindAGap) {
@@ -217,8 +223,8 @@ TEST(PathHistoryTest, KeepsItsLimitOfMemory) {
   mirrored.world.Run(ns::Delete{"/a/f"});
   const KeptJournal journal = mirrored.Open();
   EXPECT_TRUE(absl::IsResourceExhausted(ReadPathHistory(journal, "", "/a", 10).status()));
-  EXPECT_TRUE(absl::IsResourceExhausted(
-      ReadDeletedRows(journal, mirrored.Events("/a/f").back(), 10).status()));
+  EXPECT_TRUE(
+      absl::IsResourceExhausted(ReadAtOnce(journal, mirrored.Events("/a/f").back(), 10).status()));
 }
 
 TEST(DeletedRowsTest, WaitsForTheLastStepOfTheMasters) {
@@ -227,7 +233,7 @@ TEST(DeletedRowsTest, WaitsForTheLastStepOfTheMasters) {
   mirrored.world.Run(ns::Delete{"/a", /*recursive=*/true});
   const PathEvent deletion = mirrored.Events("/a/b/c").back();
   absl::StatusOr<kv::MemoryStore> rows;
-  while (!(rows = ReadDeletedRows(mirrored.Open(), deletion, kMemory)).ok()) {
+  while (!(rows = ReadAtOnce(mirrored.Open(), deletion, kMemory)).ok()) {
     ASSERT_TRUE(absl::IsAborted(rows.status()) && mirrored.world.ns().deletes_pending());
     mirrored.world.Run(ns::FinishDeletes{1});
   }
@@ -244,8 +250,8 @@ TEST(DeletedRowsTest, LeavesOutWhatWasMovedAwayInTheSameEntry) {
   mirrored.world.FinishAllDeletes(100);
   EXPECT_THAT(mirrored.Tell("/a/keep/f"), ElementsAre("created", "/a/keep: to /keep"));
   const PathEvent deletion = mirrored.Events("/a").back();
-  EXPECT_EQ(
-      Collect(*ReadDeletedRows(mirrored.Open(), deletion, kMemory), deletion.entry_key).size(), 3u);
+  EXPECT_EQ(Collect(*ReadAtOnce(mirrored.Open(), deletion, kMemory), deletion.entry_key).size(),
+            3u);
 }
 
 // Deletes as `rm -r` does through a mount.
@@ -363,7 +369,7 @@ TEST(PathHistoryTest, AgreesWithAnObserver) {
       found.emplace_back(event.moment.position, FindInodeId(event.entry));
       moves += event.kind == Kind::kMovedAway ? 1 : 0;
       if (event.kind != Kind::kDeleted) continue;
-      const absl::StatusOr<kv::MemoryStore> rows = ReadDeletedRows(mirrored.Open(), event, kMemory);
+      const absl::StatusOr<kv::MemoryStore> rows = ReadAtOnce(mirrored.Open(), event, kMemory);
       ASSERT_TRUE(rows.ok()) << "seed " << seed << ": " << rows.status();
       EXPECT_EQ(Collect(*rows, event.entry_key), deleted[event.moment.position]) << "seed " << seed;
       deleted_rows += rows->contents().size();

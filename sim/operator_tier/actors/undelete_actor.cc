@@ -84,7 +84,8 @@ class UndeleteActor final : public Actor {
     if (past.events.empty() || past.events.back().kind != history::PathEvent::Kind::kDeleted)
       return absl::NotFoundError("its history ends with no deletion");
     const history::PathEvent& deletion = past.events.back();
-    JFS_ASSIGN_OR_RETURN(const auto rows, ReadDeletedRows(journal, deletion, kMostBytes));
+    JFS_ASSIGN_OR_RETURN(const auto start, FindDeletionStart(journal, deletion, kMostBytes));
+    JFS_ASSIGN_OR_RETURN(const auto rows, ReadDeletedRows(journal, deletion, start, kMostBytes));
     JFS_ASSIGN_OR_RETURN(const auto entry,
                          ns::ReadRecord<ns::EntryRecord>(rows, deletion.entry_key));
     return entry.value().record.file;
