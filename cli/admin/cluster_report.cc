@@ -329,15 +329,6 @@ nlohmann::ordered_json VolumesAsJson(const ClusterReport& cluster) {
 
 }  // namespace
 
-Result<ClusterReport> GetClusterReport(rpc::IpcClient* client) {
-  const rpc::IpcClient::Result result =
-      client->Call(rpc::kJindoProtocol, "clusterReport", ::jfs::jindo::ClusterReportRequestProto());
-  JFS_RETURN_IF_FAILED(client::CheckResponse(result));
-  ClusterReport out;
-  if (out.ParseFromString(result.response)) return out;
-  return Failure{.message = "the answer to clusterReport cannot be parsed"};
-}
-
 std::optional<DeadObjects> CountDeadObjects(rpc::IpcClient* client) {
   // Probes call this, so it must not take long.
   const Micros deadline = net::EventLoop::Now() + 2 * kSecond;

@@ -8,17 +8,13 @@
 #include <vector>
 
 #include "cli/admin/cluster_view.h"
-#include "net/hdfs/result.h"
+#include "cli/common/service.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/jindo/proto/jindo.pb.h"
 
 // What `nameraft status` prints: whether clients can read and write, and which bytes are where.
 namespace jfs::cli {
 
-using ClusterReport = ::jfs::jindo::ClusterReportResponseProto;
-
-// Asks the master that leads.
-Result<ClusterReport> GetClusterReport(rpc::IpcClient* client);
 size_t CountLive(const ClusterReport& report);  // data servers
 
 // Objects in the block store that no file needs.

@@ -301,6 +301,15 @@ rpc::IpcClient::Options OptionsForOnly(const ServiceFlags& flags, const net::Hos
   return out;
 }
 
+Result<ClusterReport> GetClusterReport(rpc::IpcClient* client) {
+  const rpc::IpcClient::Result result =
+      client->Call(rpc::kJindoProtocol, "clusterReport", ::jfs::jindo::ClusterReportRequestProto());
+  JFS_RETURN_IF_FAILED(client::CheckResponse(result));
+  ClusterReport out;
+  if (out.ParseFromString(result.response)) return out;
+  return Failure{.message = "the answer to clusterReport cannot be parsed"};
+}
+
 std::unique_ptr<client::KeyProvider> MakeKeyProvider(const ServiceFlags& flags) {
   const AuthSettings auth = ReadAuthSettings(flags).value_or(AuthSettings());
   storage::KmsClient::Options options{.route = {.ca_file = auth.kms_ca_file}, .user = auth.user};

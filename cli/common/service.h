@@ -13,6 +13,7 @@
 #include "cli/common/target.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "net/jindo/proto/jindo.pb.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
 #include "server/daemon/settings.h"
@@ -60,6 +61,10 @@ rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
                                       std::vector<net::HostPort> masters);
 // That client follows the set of masters. This one talks to `master` alone.
 rpc::IpcClient::Options OptionsForOnly(const ServiceFlags& flags, const net::HostPort& master);
+
+using ClusterReport = ::jfs::jindo::ClusterReportResponseProto;
+// Asks the master that leads.
+Result<ClusterReport> GetClusterReport(rpc::IpcClient* client);
 
 // Returns the data keys of encryption zones, for the user of ClientOptions.
 std::unique_ptr<client::KeyProvider> MakeKeyProvider(const ServiceFlags& flags);

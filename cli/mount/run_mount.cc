@@ -21,7 +21,6 @@
 #include "core/base/status_macros.h"
 #include "core/ns/api/path.h"
 #include "net/event_loop.h"
-#include "net/jindo/proto/jindo.pb.h"
 #include "net/socket.h"
 #include "os/posix.h"
 #include "os/thread_pool.h"
@@ -167,14 +166,12 @@ class MountedTree {
 absl::StatusOr<std::string> AskForCluster(const cli::ServiceFlags& flags,
                                           const std::vector<net::HostPort>& masters) {
   rpc::IpcClient client(cli::ClientOptions(flags, masters));
-  const rpc::IpcClient::Result result =
-      client.Call(rpc::kJindoProtocol, "clusterReport", ::jfs::jindo::ClusterReportRequestProto());
-  if (result.error && result.error->exception_class.ends_with("RpcNoSuchProtocolException"))
+  const Result<cli::ClusterReport> report = cli::GetClusterReport(&client);
+  if (!report.ok() && report.failure().exception_class.ends_with("RpcNoSuchProtocolException"))
     return "";
-  JFS_RETURN_IF_ERROR(Checked(client::CheckResponse(result)));
-  ::jfs::jindo::ClusterReportResponseProto report;
+  JFS_RETURN_IF_ERROR(Checked(report).status());
   // The first volume gives a cluster the id that it keeps.
-  if (report.ParseFromString(result.response) && !report.volumes().empty()) return report.cluster();
+  if (!report->volumes().empty()) return report->cluster();
   return absl::FailedPreconditionError(
       "no data server has ever joined these masters. Start one, or recover the cluster");
 }

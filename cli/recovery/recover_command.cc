@@ -83,12 +83,9 @@ absl::Status RecoverFromMirror(const ServiceFlags& flags, master::Config config,
 absl::Status RecoverCluster(const ServiceFlags& flags, const daemon::Settings& settings,
                             const RecoverOptions& options) {
   JFS_ASSIGN_OR_RETURN(const master::Config config, ConfigureLocalMaster(settings));
-  JFS_ASSIGN_OR_RETURN(std::vector<net::HostPort> stopped, CheckMastersAreUnused(config));
+  JFS_RETURN_IF_ERROR(CheckMastersAreUnused(config).status());
   JFS_RETURN_IF_ERROR(CheckSource(flags, settings, config, options));
-  if (KeepMastersUnused(config)) {
-    spdlog::warn("the empty cluster is in safe mode now. To use it, run 'nameraft safemode leave'");
-    JFS_ASSIGN_OR_RETURN(stopped, CheckMastersAreUnused(config));
-  }
+  JFS_ASSIGN_OR_RETURN(std::vector<net::HostPort> stopped, KeepMastersUnused(config));
   spdlog::set_level(spdlog::level::info);
   const absl::Status prepared = options.from == kFromMirror
                                     ? RecoverFromMirror(flags, config, options.at)

@@ -9,6 +9,7 @@
 #include "net/event_loop.h"
 #include "net/security/kerberos.h"
 #include "os/system_names.h"
+#include "spdlog/spdlog.h"
 
 namespace jfs::cli {
 namespace {
@@ -64,7 +65,8 @@ absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::C
   return stopped;
 }
 
-bool KeepMastersUnused(const master::Config& config) {
+absl::StatusOr<std::vector<net::HostPort>> KeepMastersUnused(const master::Config& config) {
+  Micros deadline;
   for (const net::HostPort& address : config.all_rpc_addresses) {
     if (!ProbeMaster(address, kAskTimeout).ok()) continue;
     const Result<Status> status = AskAsMaster(config, address);
@@ -74,13 +76,15 @@ bool KeepMastersUnused(const master::Config& config) {
     rpc::IpcClient client(AsMaster(config, address));
     client::IpcChannel channel(&client);
     if (!client::FileSystem(&channel).SetSafeMode(true).ok()) continue;
+    spdlog::warn("the empty cluster is in safe mode now. To use it, run 'nameraft safemode leave'");
     // Until a follower has applied that, it cannot know that the writes behind it are refused.
-    const Micros deadline = net::EventLoop::Now() + kAskTimeout;
-    while (!CheckMastersAreUnused(config).ok() && net::EventLoop::Now() < deadline)
-      absl::SleepFor(kPollInterval);
-    return true;
+    deadline = net::EventLoop::Now() + kAskTimeout;
+    break;
   }
-  return false;
+  for (;; absl::SleepFor(kPollInterval)) {
+    absl::StatusOr<std::vector<net::HostPort>> stopped = CheckMastersAreUnused(config);
+    if (stopped.ok() || net::EventLoop::Now() >= deadline) return stopped;
+  }
 }
 
 bool StartsSoon(const net::HostPort& address) {

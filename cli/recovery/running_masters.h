@@ -17,8 +17,8 @@ namespace jfs::cli {
 absl::StatusOr<std::vector<net::HostPort>> CheckMastersAreUnused(const master::Config& config);
 
 // Puts an unused cluster that takes writes into safe mode, since its first write would keep it from
-// yielding. Returns whether there was one. A write can come first, so check again afterwards.
-bool KeepMastersUnused(const master::Config& config);
+// yielding. Then as CheckMastersAreUnused, because a write can have come first.
+absl::StatusOr<std::vector<net::HostPort>> KeepMastersUnused(const master::Config& config);
 
 // Returns whether a master listens at `address` within the pause of one that has yielded.
 bool StartsSoon(const net::HostPort& address);

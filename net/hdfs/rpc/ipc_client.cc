@@ -36,6 +36,7 @@ std::string RandomClientId() {
 
 IpcClient::IpcClient(Options options)
     : options_(std::move(options)),
+      caller_context_(FormatCallerContext(options_.relayed_for, options_.cluster)),
       selector_(
           {options_.addresses, options_.pinned ? nullptr : options_.masters, options_.backoff_base,
            options_.backoff_max, options_.ping_interval, options_.retry_timeout},
@@ -122,7 +123,7 @@ bool IpcClient::Send(int32_t id, std::string_view protocol, std::string_view met
   std::string frame;
   // A follower would forward a declared retry, and this client would take it for the leader.
   AppendCall({.call_id = id, .retry_count = 0, .client_id = options_.client_id}, protocol, kVersion,
-             method, request, &frame, FormatCallerContext(options_.relayed_for, options_.cluster));
+             method, request, &frame, caller_context_);
   const absl::Status sent = link_->Send(frame);
   if (!sent.ok()) FailOver(sent);
   return sent.ok();

@@ -142,6 +142,7 @@ class IpcClient {
   Duration TimeToNextEvent(Micros now) const;
 
   Options options_;
+  const std::string caller_context_;
   net::MasterSelector selector_;
   int32_t next_call_id_ = 0;
   std::map<int32_t, Pending> calls_;
