@@ -5,7 +5,7 @@ namespace jfs {
 
 inline constexpr char kProject[] = "NameRaft";
 // Of the newest release in CHANGELOG.md; tests/rules/docs holds the two together.
-inline constexpr char kVersion[] = "0.4.0";
+inline constexpr char kVersion[] = "0.5.0";
 
 }  // namespace jfs
 
