@@ -313,7 +313,7 @@ std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
   RecoveryTimeouts timeouts = options_.recovery;
   timeouts.gone = std::max(timeouts.gone, agreed_gone_);
   const std::optional<RecoveryDecision> decision =
-      DecideRecovery(pipeline, state.stored_bytes(), timeouts, options_.bugs);
+      DecideRecovery(pipeline, state, timeouts, options_.bugs);
   if (decision.has_value() && decision->store == place) {
     return RecoveryTask{state, RecoveryTask::Action::kStore, pipeline[place].report->bytes,
                         decision->forced};

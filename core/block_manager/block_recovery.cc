@@ -48,13 +48,15 @@ std::optional<size_t> ChooseReplica(std::span<const Participant> pipeline, uint6
 }  // namespace
 
 std::optional<RecoveryDecision> DecideRecovery(std::span<const Participant> pipeline,
-                                               uint64_t stored_bytes,
+                                               const ns::BlockState& block,
                                                const RecoveryTimeouts& timeouts, PlantedBugs bugs) {
+  const uint64_t stored_bytes = block.stored_bytes();
   const bool restarted = AnyIs(pipeline, State::kRestarted);
   if (restarted && bugs.Has(PlantedBug::kD30RestartedReplicaWins)) {
     return RecoveryDecision{ChooseReplica(pipeline, stored_bytes)};
   }
-  const bool complete = AnyIs(pipeline, State::kComplete);
+  // Before an appender's first byte, the store has a complete copy.
+  const bool complete = block.awaits_appender || AnyIs(pipeline, State::kComplete);
   const bool suffices = complete && !bugs.Has(PlantedBug::kD42RecoveryAwaitsDead);
   // A server that knows nothing may have its replica on a disk that is not mounted.
   bool forced = !complete && (AnyIs(pipeline, State::kCorrupt) ||

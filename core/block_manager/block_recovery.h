@@ -40,9 +40,9 @@ struct RecoveryDecision {
   friend bool operator==(const RecoveryDecision&, const RecoveryDecision&) = default;
 };
 
-// Returns nothing if the recovery has to wait. `stored_bytes` of the block are in its object.
+// Returns nothing if the recovery has to wait.
 std::optional<RecoveryDecision> DecideRecovery(std::span<const Participant> pipeline,
-                                               uint64_t stored_bytes,
+                                               const ns::BlockState& block,
                                                const RecoveryTimeouts& timeouts,
                                                PlantedBugs bugs = {});
 

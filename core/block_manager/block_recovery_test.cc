@@ -17,8 +17,11 @@ Participant Has(State state, uint64_t bytes, uint32_t failures = 0) {
 Participant Slow(Duration seconds) { return {std::nullopt, true, seconds * kSecond}; }
 Participant Dead(Duration seconds) { return {std::nullopt, false, seconds * kSecond}; }
 
-std::string Decide(const std::vector<Participant>& pipeline, uint64_t stored_bytes = 0) {
-  const std::optional<RecoveryDecision> decision = DecideRecovery(pipeline, stored_bytes, {});
+std::string Decide(const std::vector<Participant>& pipeline, uint64_t stored_bytes = 0,
+                   bool awaits_appender = false) {
+  ns::BlockState block{.awaits_appender = awaits_appender};
+  block.block.bytes = block.block.object.bytes = stored_bytes;
+  const std::optional<RecoveryDecision> decision = DecideRecovery(pipeline, block, {});
   if (!decision.has_value()) return "wait";
   const std::string what = decision->store ? "store " + std::to_string(*decision->store) : "close";
   return decision->forced ? what + " forced" : what;
@@ -51,6 +54,11 @@ TEST(BlockRecoveryTest, IsForcedWithoutAReplicaThatHasEverything) {
 TEST(BlockRecoveryTest, IsForcedIfNoServerKnowsTheBlock) {
   EXPECT_EQ(Decide({Has(State::kUnknown, 0)}), "close forced");
   EXPECT_EQ(Decide({Has(State::kUnknown, 0), Has(State::kComplete, 0)}), "close");
+}
+
+TEST(BlockRecoveryTest, AnAppenderThatNeverConnectedHasNothingToLose) {
+  EXPECT_EQ(Decide({Has(State::kUnknown, 0), Dead(0)}, 9, /*awaits_appender=*/true), "close");
+  EXPECT_EQ(Decide({Has(State::kUnknown, 0), Dead(0)}, 9), "wait");
 }
 
 TEST(BlockRecoveryTest, ServersWithEnoughBytesTakeTurnsAfterFailures) {

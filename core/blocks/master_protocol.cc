@@ -20,11 +20,11 @@ constexpr uint8_t kFinalizedMark = 3;
 constexpr size_t kMaxRequestBytes = 512 << 10;
 
 constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>> kMethods = {
-    "listVolumes",  "openVolume",       "reserveStamps",     "storeBlock",    "findBlock",
-    "pollTasks",    "endBlockRecovery", "listDeadObjects",   "forgetObjects", "listUsedObjects",
-    "markBlock",    "listFaultyBlocks", "supersede",         "inheritHolds",  "discardObject",
-    "listCaptures", "findCapture",      "storeCapture",      "findExtent",    "findLiveWriters",
-    "planPrefetch", "storePending",     "readPendingObject", "confirmUploads"};
+    "listVolumes",  "openVolume",       "reserveStamps",     "storeBlock",     "findBlock",
+    "pollTasks",    "endBlockRecovery", "listDeadObjects",   "forgetObjects",  "listUsedObjects",
+    "markBlock",    "listFaultyBlocks", "supersede",         "inheritHolds",   "discardObject",
+    "listCaptures", "findCapture",      "storeCapture",      "findExtent",     "findLiveWriters",
+    "planPrefetch", "storePending",     "readPendingObject", "confirmUploads", "beginAppend"};
 
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
@@ -73,7 +73,7 @@ void CallFields(Archive& a, T& call) {
     a(call.block, call.snapshot);
   } else if constexpr (kIs<T, ns::StoreCapture> || kIs<T, ns::ConfirmUploads>) {
     a(call);
-  } else if constexpr (kIs<T, ns::FindExtent>) {
+  } else if constexpr (kIs<T, ns::FindExtent> || kIs<T, ns::BeginAppend>) {
     a(call.stamp);
   } else if constexpr (kIs<T, FindLiveWriters>) {
     a(call.period);
@@ -108,12 +108,15 @@ void TasksFields(Archive& a, T& tasks) {
 template <typename Archive, typename T>
 void BlockStateTail(Archive& a, T& state) {
   const auto has_policy = [&] { return CachePolicyOf(state.policy) != ns::StoragePolicy::kNone; };
-  if (!a.Tail(has_policy() || state.pending_from.has_value())) return;
+  const auto has_more = [&] { return state.pending_from.has_value() || state.awaits_appender; };
+  if (!a.Tail(has_policy() || has_more())) return;
   ns::StoragePolicy policy = has_policy() ? state.policy : ns::StoragePolicy::kNone;
   a.Choice(policy, ns::StoragePolicy::kLast);
   a.Assign(state.policy, policy);
-  a.Optional(a.Tail(state.pending_from.has_value()), state.pending_from);
-  a.Require(has_policy() || (state.pending_from.has_value() && policy == ns::StoragePolicy::kNone));
+  const bool goes_on = a.Tail(has_more());
+  if (goes_on) a(state.pending_from, state.awaits_appender);
+  a.Require(goes_on == has_more());
+  a.Require(has_policy() || (goes_on && policy == ns::StoragePolicy::kNone));
 }
 
 template <typename Archive, typename T>

@@ -139,7 +139,7 @@ struct MasterRequest {
                    ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock, ns::ListBlockFaults,
                    ns::Supersede, ns::HoldObjects, ns::DiscardObject, ns::ListCaptures,
                    ns::FindCapture, ns::StoreCapture, ns::FindExtent, FindLiveWriters, PlanPrefetch,
-                   StorePending, ns::ReadPendingObject, ns::ConfirmUploads>;
+                   StorePending, ns::ReadPendingObject, ns::ConfirmUploads, ns::BeginAppend>;
   // The cluster that the server belongs to. Masters of another one refuse all calls but
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;

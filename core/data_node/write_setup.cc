@@ -123,6 +123,7 @@ class WriteSetup {
     const bool is_new = plan_.kind == PlanKind::kStart || plan_.kind == PlanKind::kCopy;
     if (is_new) JFS_RETURN_IF_ERROR(CheckIsMeant(server));
     JFS_RETURN_IF_ERROR(MarkTruncation());
+    JFS_RETURN_IF_ERROR(ReportAppender());
     JFS_RETURN_IF_ERROR(is_new ? CreateReplica() : ContinueReplica(*replica));
     // All servers of the pipeline wait for the store at the same time.
     absl::Status copied;
@@ -171,6 +172,15 @@ class WriteSetup {
       return absl::OkStatus();
     // The stamp is that of the truncation. A state that has it may lack only the writer's new one.
     return PutCutMarker(volume_, block.id, block.generation_stamp - 1);
+  }
+
+  // The masters must hear of an appender before its first byte. One that keeps the block's stamp
+  // never calls updatePipeline.
+  absl::Status ReportAppender() const {
+    const uint64_t stamp = plan_.generation_stamp;
+    if (!known_.has_value() || !known_->awaits_appender || known_->block.generation_stamp != stamp)
+      return absl::OkStatus();
+    return context_.masters->Tell(ns::BeginAppend{known_->file_id, request_.block, stamp});
   }
 
   absl::Status AskMasters() {

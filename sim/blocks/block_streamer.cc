@@ -40,7 +40,10 @@ BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::stri
 absl::Status BlockStreamer::Run() {
   site_->oracle->OnSending(job_.block.id, job_.holder, job_.bytes);
   if (job_.appends) {
-    JFS_RETURN_IF_ERROR(Recover(WriteStage::kAppend));
+    // Go's client neither takes a new stamp for an append, nor tells the masters that it begins.
+    const bool keeps_stamp = job_.block.generation_stamp % 3 == 0;
+    if (!keeps_stamp || !Connect(WriteStage::kAppend, job_.block.generation_stamp))
+      JFS_RETURN_IF_ERROR(Recover(WriteStage::kAppend));
   } else if (!Connect(WriteStage::kCreate, 0)) {
     excluded_->insert(bad_);
     return absl::AbortedError("the pipeline cannot be set up");

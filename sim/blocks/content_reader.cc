@@ -85,6 +85,8 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
       blocks::LocateFile(*answer->manager, 1, *located, answer->reply.server, {});
   if (!file.last.has_value()) return;
   const bool open = !file.last_complete && !answer->reply.server.empty();
+  if (file.last_complete && located->under_construction)
+    site_->oracle->CheckLength(file.last->block.id, file.last->block.bytes, start_);
   const blocks::LocatedBlock& chosen = open || file.blocks.empty()
                                            ? *file.last
                                            : file.blocks[dice_.Between(0, file.blocks.size() - 1)];

@@ -95,6 +95,7 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::OpenVolume& call);
   ns::Value operator()(const ns::ReserveStamps& call);
   ns::Value operator()(const ns::StoreBlock& call);
+  ns::Value operator()(const ns::BeginAppend& call);
   ns::Value operator()(const ns::EndBlockRecovery& call);
   ns::Value operator()(const ns::ForgetObjects& call);
   ns::Value operator()(const ns::MarkBlock& call);

@@ -159,6 +159,15 @@ Names ReferenceNamespace::Execution::FindForServer(ns::InodeId id, ns::BlockId b
   RefuseLate(id, block, object);
 }
 
+// Its effect shows only in where readers are sent, which the oracle `reader` checks.
+ns::Value ReferenceNamespace::Execution::operator()(const ns::BeginAppend& call) {
+  const Names names = FindForServer(call.file_id, call.block, {}, /*recovering=*/false);
+  if (Find(root(), names)->blocks.back().generation_stamp != call.stamp)
+    RefuseLate(call.file_id, call.block, {});
+  changed_ = true;
+  return std::monostate{};
+}
+
 ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) {
   const Names names = FindForServer(call.file_id, call.block, call.object, /*recovering=*/false);
   Node file = *Find(root(), names);

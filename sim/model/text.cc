@@ -319,6 +319,9 @@ struct OperationText {
   std::string operator()(const ns::ConfirmUploads& c) const {
     return absl::StrCat("confirm-uploads count=", c.objects.size());
   }
+  std::string operator()(const ns::BeginAppend& c) const {
+    return absl::StrCat("begin-append id=", c.file_id, " block=", c.block, " stamp=", c.stamp);
+  }
   std::string operator()(const ns::EndBlockRecovery& c) const {
     return absl::StrCat("block-recovered id=", c.file_id, " block=", c.block,
                         " stamp=", c.generation_stamp, Stored(c.object), IfServer(c.server),

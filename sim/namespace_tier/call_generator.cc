@@ -470,6 +470,7 @@ ns::Operation CallGenerator::AnyStorageCall() {
     return ns::EndBlockRecovery{
         file.id, last.id, object, kServers[random_.Below(4)], stamp, random_.Chance(1, 3)};
   }
+  if (random_.Chance(1, 8)) return ns::BeginAppend{file.id, last.id, last.generation_stamp};
   return ns::StoreBlock{file.id, last.id, last.generation_stamp, object};
 }
 

@@ -224,6 +224,7 @@ std::vector<std::pair<std::string, Operation>> Operations() {
   add("StoreBlock.md5", StoreBlock{16400, 7, 1001, kSummed});
   add("StoreBlock.extents", StoreBlock{16400, 7, 1001, kExtended});
   add("StoreBlock.2", StoreBlock{16400, 7, 1001, kPlain, "contents"});
+  add("BeginAppend", BeginAppend{16400, 7, 1001});
   add("ConfirmUploads", ConfirmUploads{4, 2, {{7, 1005}}});
   add("PutPolicies", PutPolicies{2, 3, kLarge, 4, true, "chunk"});
   add("SettlePolicies", SettlePolicies{2, false});
@@ -479,6 +480,8 @@ void AddTreeRows(RowSamples* rows) {
   file.policy = kPolicy;
   file.trace = trace;
   rows->Value("entry.features", EntryRecord{FileType::kFile, 0, file});
+  file.awaits_appender = true;
+  rows->Value("entry.appender", EntryRecord{FileType::kFile, 0, file});
   rows->Value("entry.directory", EntryRecord{FileType::kDirectory, 16391});
   DirectoryRecord directory = {16385, "d", 0750, "alice", "staff", kEarlier, kLater, {1, 2, 3, 4}};
   rows->Row("directory", DirectoryKey(16390), directory);
@@ -674,7 +677,8 @@ TEST(FormatsTest, CallsOfDataServers) {
       blocks::PlanPrefetch{16400, 7, "a", kLarge, 1000},
       blocks::StorePending{{16400, 7, 1001, kPlain, "contents"}, kLarge},
       ReadPendingObject{{7, 1005}},
-      ConfirmUploads{4, 2, {{7, 1005}}}};
+      ConfirmUploads{4, 2, {{7, 1005}}},
+      BeginAppend{16400, 7, 1001}};
   ASSERT_EQ(calls.size(), std::variant_size_v<MasterRequest::Call>);
   Samples samples;
   for (const MasterRequest::Call& call : calls) {
@@ -713,6 +717,7 @@ TEST(FormatsTest, CallsOfDataServers) {
   };
   for (const MasterResponse::Value& value : values) add(value, "");
   add(BlockState{.pending_from = 512}, ".pending");
+  add(BlockState{.awaits_appender = true}, ".appender");
   add(Tasks{.recoveries = {}, .takes_objects = true, .uploads = {{2, {7, 1005}}}}, ".pending");
   ExpectRecorded("data_servers.txt", samples);
 }

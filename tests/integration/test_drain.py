@@ -76,6 +76,22 @@ def test_three_servers_are_restarted_and_replaced_under_writers(check, work, clu
             restart(cluster, turn % 3 + 1, replace=turn >= 3)
 
 
+def test_idle_appenders_outlast_a_restart_of_their_pipelines(check, cluster, tell):
+    """Java connects only with its first packet, so the data servers have never heard of these."""
+    cluster.start(masters=1, data_servers=1)
+    for path in "/log", "/wal":
+        for command in f"create {path}", f"write {path} aa", f"close {path}", f"append {path}":
+            tell(command)
+    restart(cluster, 1)
+    check.that("a reader gets the file", tell("read /log") == "aa")
+    tell("sync /log bb")
+    check.that("and what the appender flushes then", tell("read /log") == "aabb")
+    tell("close /log")
+    tell("die /")
+    recover_lease(tell)
+    check.that("the recovery of the other is not forced", tell("read /wal") == "aa" and "forced" not in cluster.fs("-fsck", "/").text)
+
+
 @pytest.mark.parametrize("end", ["close /wal", "die /"])
 def test_going_back_to_before_a_forced_recovery(check, cluster, tell, end):
     cluster.start("namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1, flags=["--mirror-dir"])

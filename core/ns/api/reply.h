@@ -351,6 +351,9 @@ struct BlockState {
   // Set while the block has a pending object, even a replaced one. The store has the block's bytes
   // before this offset. Also only from FindBlock.
   std::optional<uint64_t> pending_from = {};
+  // It is open for an append, and `writers` have acknowledged nothing. See BeginAppend. Data
+  // servers get this only from FindBlock.
+  bool awaits_appender = false;
 
   // Returns whether a snapshot may still need a replica of this length.
   bool IsCapturedIn(uint64_t bytes) const { return captured_bytes != 0 && bytes >= captured_bytes; }

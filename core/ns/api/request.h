@@ -627,6 +627,19 @@ struct ReserveStamps {
   static void Fields(auto& a, auto& self) { a(self.count); }
 };
 
+// Reports that a data server begins a replica with the generation stamp that an append has given
+// the block. Until this or UpdatePipeline, readers and block recovery rely on the stored bytes.
+// Most clients take a new stamp, and need no such report. Refused if the writer has lost the block.
+struct BeginAppend {
+  InodeId file_id = 0;
+  BlockId block = 0;
+  uint64_t stamp = 0;
+
+  static constexpr auto kInfo = CommandInfo(79, kVersion050, Scope::kStorage, Allowed::kNormally,
+                                            Needs::kNothing, Weight::kUsual, Audit::kNone);
+  static void Fields(auto& a, auto& self) { a(self.file_id, self.block, self.stamp); }
+};
+
 // Reports that all bytes of the block at the end of an open file are in the store. Without an
 // object the block is empty. Refused if the writer has lost the file, or if its block has a newer
 // generation stamp, or if the object begins after the stored bytes. The object of a refused call
@@ -1346,7 +1359,7 @@ using OperationVariant = std::variant<
     SetStoragePolicy, SetFencingToken, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
     StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate, ConfirmUploads, PutPolicies,
-    SettlePolicies>;
+    SettlePolicies, BeginAppend>;
 using Operation = LargeVariant<OperationVariant>;
 
 const CommandInfo& InfoOf(const Operation& operation);

@@ -84,7 +84,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
     }
     tx->state().open_files.SetOpenBlock(file.id, last->block.id);
     file.open_block_bytes = last->block.bytes;
-    file.writer = FirstServers(op.server, file.replication);
+    file.SetWriter(FirstServers(op.server, file.replication));
+    file.awaits_appender =
+        !file.writer.empty() && last->block.object.exists() && tx->state().HasVersion(kVersion050);
     // The object can still have bytes that a truncation has removed. They must not count as bytes
     // of this writer.
     if (last->block.bytes < last->block.object.bytes &&

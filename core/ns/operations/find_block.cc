@@ -55,6 +55,7 @@ absl::StatusOr<BlockState> DescribeBlock(const State& state, const kv::View& vie
     found.block.bytes = KnownBytes(record, found.block);
     found.recovering = record.recovering;
     found.writers = record.writer;
+    found.awaits_appender = AwaitsAppender(state, record, found.block);
   }
   if (state.faults.incomplete() == 0) return found;
   JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> faults, state.faults.Find(view, id));

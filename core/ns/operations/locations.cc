@@ -63,9 +63,10 @@ absl::Status ResolveCapture(const kv::View& live, const FileRecord& file, Block*
   return absl::OkStatus();
 }
 
-Reply WithLiveWriter(Reply reply, const Resolved& at) {
-  if (at.snapshot) return reply;
-  return WithWriter(std::move(reply), at.file->record.file);
+// Returns whether readers have to ask the servers of the pipeline, if there is one.
+bool NeedsPipeline(const State& state, const Resolved& at, const BlockLocations& locations) {
+  return !at.snapshot && locations.last_block.has_value() &&
+         !AwaitsAppender(state, at.file->record.file, *locations.last_block);
 }
 
 }  // namespace
@@ -141,7 +142,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_RETURN_IF_REFUSED(OpenEncryption(state, view, at, &crypto));
   locations.encryption = std::move(crypto.encryption);
   for (Block& block : locations.blocks) JFS_RETURN_IF_ERROR(NoteLoss(state, view, &block));
-  return WithLiveWriter(Answer(std::move(locations)), at);
+  if (!NeedsPipeline(state, at, locations)) return Answer(std::move(locations));
+  return WithWriter(Answer(std::move(locations)), file);
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -172,7 +174,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_ASSIGN_OR_RETURN(located.locations,
                        LocationsOf(view, at, at.file->record.file, status->policy, 0, UINT64_MAX));
   located.locations->encryption = status->encryption;
-  return WithLiveWriter(Answer(std::move(located)), at);
+  if (!NeedsPipeline(state, at, *located.locations)) return Answer(std::move(located));
+  return WithWriter(Answer(std::move(located)), at.file->record.file);
 }
 
 }  // namespace jfs::ns

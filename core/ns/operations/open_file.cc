@@ -180,15 +180,19 @@ void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last) {
       RowHash(BlockKey(file->id, static_cast<uint32_t>(index)), EncodeRecord(last->block));
 }
 
-bool IsOwnStamp(Transaction* tx, uint64_t stamp) {
-  const State& state = tx->state();
+bool IsOwnStamp(const State& state, uint64_t stamp) {
   const uint64_t first = (uint64_t{state.counters.lineage - 1u} << kLineageShift) + state.Branch();
-  return stamp >= first && stamp <= tx->LastGenerationStamp();
+  return stamp >= first && stamp <= state.LastGenerationStamp();
+}
+
+bool AwaitsAppender(const State& state, const FileRecord& file, const Block& last) {
+  // A cluster that has loaded an earlier moment does not know what the appender has done since.
+  return file.awaits_appender && IsOwnStamp(state, last.generation_stamp);
 }
 
 bool IsUnknownWriter(Transaction* tx, uint64_t stamp, const Block& block) {
-  return tx->state().Bound() && !IsOwnStamp(tx, block.generation_stamp) &&
-         stamp > block.generation_stamp && !IsOwnStamp(tx, stamp);
+  return tx->state().Bound() && !IsOwnStamp(tx->state(), block.generation_stamp) &&
+         stamp > block.generation_stamp && !IsOwnStamp(tx->state(), stamp);
 }
 
 void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last) {
@@ -221,7 +225,7 @@ void Close(FileRecord* file, WallMillis now) {
   file->open_block_bytes.reset();
   file->recovering = false;
   file->truncated_block_bytes.reset();
-  file->writer.clear();
+  file->SetWriter("");
   file->mtime = now;
 }
 

@@ -110,7 +110,11 @@ void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last);
 void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last);
 
 // Returns whether this cluster has handed out a stamp, and neither an ancestor nor another branch.
-bool IsOwnStamp(Transaction* tx, uint64_t stamp);
+bool IsOwnStamp(const State& state, uint64_t stamp);
+
+// Returns whether the last block is open for an append, and no data server can have acknowledged a
+// byte of it. Servers that have restarted cannot tell that by themselves.
+bool AwaitsAppender(const State& state, const FileRecord& file, const Block& last);
 
 // Returns whether a writer got its stamp for the block after the moment that this cluster has
 // loaded. A truncation may lie in between, so only block recovery may use its bytes.

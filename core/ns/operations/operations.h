@@ -80,6 +80,7 @@ bool IsAllowedInMigration(const Caller& caller, const Operation& operation);
 // report what has happened already. The caller has been checked.
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const BeginAppend& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ConfirmUploads& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& op);

@@ -98,6 +98,49 @@ class Cluster : public TestWorld {
   }
 };
 
+// Returns the servers that a reader has to ask for the length.
+std::string WritersForReader(const Cluster& cluster) {
+  return cluster.Ask(GetBlockLocations{"/f"}).server;
+}
+
+Block ReopenFile(Cluster* cluster) {
+  return *std::get<AppendPoint>(cluster->Run(Append{"/f", "a", false, 0, "s"}).value).last_block;
+}
+
+TEST(IdleAppenderTest, ReadersNeedNoPipelineUntilItIsUpdated) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  cluster.Write("/f");
+  const Block block = ReopenFile(&cluster);
+  const auto renewed = std::get<Block>(cluster.Run(UpdateBlockForPipeline{block, "a"}).value);
+  cluster.Reopen();
+  EXPECT_EQ(WritersForReader(cluster), "");
+  cluster.Run(UpdatePipeline{"a", block, renewed});
+  EXPECT_EQ(WritersForReader(cluster), "s");
+}
+
+TEST(IdleAppenderTest, ADataServerReportsOneThatKeepsTheStamp) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  const InodeId file = cluster.Write("/f").file_id;
+  const Block block = ReopenFile(&cluster);
+  EXPECT_EQ(cluster.Run(BeginAppend{file, block.id, block.generation_stamp - 1}).code,
+            Code::kBlockNotWritten);
+  EXPECT_TRUE(cluster.Find(file, block.id).awaits_appender);
+  EXPECT_EQ(cluster.Run(BeginAppend{file, block.id, block.generation_stamp}).code, Code::kOk);
+  EXPECT_EQ(WritersForReader(cluster), "s");
+}
+
+TEST(IdleAppenderTest, MayHaveGoneOnAfterTheMomentThatARecoveryHasLoaded) {
+  Cluster lost{SetMirror{.on = true, .outbox_bytes = 10'000}};
+  lost.Bind();
+  lost.Write("/f");
+  ReopenFile(&lost);
+  Cluster cluster{TestWorld::Empty{}};
+  cluster.Recover(lost);
+  EXPECT_EQ(WritersForReader(cluster), "s");
+}
+
 PendingObjectId PendingIdOf(const StoreBlock& stored) {
   return {stored.block, stored.object.stamp};
 }

@@ -69,7 +69,7 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBloc
     FileHistory(tx, *file).RetireObject(file->block_count - 1, last->block, object);
   // The recovery of a block from an earlier cluster can bring bytes that a later writer has
   // appended there, in place of lost ones.
-  const bool salvaged = file->recovering && !IsOwnStamp(tx, last->block.generation_stamp);
+  const bool salvaged = file->recovering && !IsOwnStamp(tx->state(), last->block.generation_stamp);
   tx->Fail(UpdateCaptures(tx, last->block.id, [&](Capture& capture) {
     if (salvaged || !object.exists() || object.bytes < capture.block.bytes) return;
     capture.block.object = object;
@@ -84,7 +84,7 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBloc
 // Returns whether this cluster has handed out the object's stamp. Any other object may be in use in
 // the cluster that this one descends from, or in another branch.
 bool IsOwnObject(Transaction* tx, const Object& object) {
-  return object.exists() && !CheckObject(tx, object) && IsOwnStamp(tx, object.stamp);
+  return object.exists() && !CheckObject(tx, object) && IsOwnStamp(tx->state(), object.stamp);
 }
 
 // Makes garbage of an object, unless an earlier attempt of the call may have given it to the block.
@@ -101,6 +101,10 @@ absl::Status BuryRefused(Transaction* tx, InodeId file_id, BlockId block, const 
   return absl::OkStatus();
 }
 
+Reply RefuseNotWritten(const auto& op) {
+  return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});
+}
+
 // Refuses a StoreBlock or EndBlockRecovery that comes too late.
 template <typename Op>
 absl::StatusOr<Reply> RefuseLate(Transaction* tx, const Op& op) {
@@ -108,7 +112,7 @@ absl::StatusOr<Reply> RefuseLate(Transaction* tx, const Op& op) {
   if (state.Bound() && IsOwnObject(tx, op.object)) {
     JFS_RETURN_IF_ERROR(BuryRefused(tx, op.file_id, op.block, op.object));
   }
-  return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});
+  return RefuseNotWritten(op);
 }
 
 // Records a forced recovery. One row stands for all of a block: it has the least length.
@@ -164,6 +168,19 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op)
   return Answer(NewStamps{first, count});
 }
 
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const BeginAppend& op) {
+  FileAt at;
+  StoredBlock last;
+  JFS_ASSIGN_OR_RETURN(const bool found,
+                       FindLastBlock(tx, op.file_id, op.block, /*recovering=*/false, &at, &last));
+  if (!found || op.stamp != last.block.generation_stamp) return RefuseNotWritten(op);
+  FileRecord file = at.file->record.file;
+  file.awaits_appender = false;
+  UpdateFile(tx, at.parent, at.name, *at.file, file);
+  tx->MarkChanged();
+  return Reply{};
+}
+
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   FileAt at;
   StoredBlock last;
@@ -191,7 +208,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   PutObject(tx, &file, op.object, &last);
   file.open_block_bytes = last.block.bytes;
   file.truncated_block_bytes.reset();
-  file.writer.clear();
+  file.SetWriter("");
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   return Reply{};
 }

@@ -94,7 +94,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ad
   file.truncated_block_bytes.reset();
   const Block block = tx->NewBlock();
   AddOpenBlock(tx, &file, block);
-  file.writer = FirstServers(op.server, file.replication);
+  file.SetWriter(FirstServers(op.server, file.replication));
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   return WithWriter(Answer(block), file);
 }
@@ -110,7 +110,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ab
   DropLastBlock(tx, &history, &file, last->block, last->row_hash);
   // If the block was waiting for recovery, that ends with it.
   file.open_block_bytes.reset();
-  file.writer.clear();
+  file.SetWriter("");
   file.recovering = false;
   file.truncated_block_bytes.reset();
   UpdateFile(tx, at.parent, at.name, *at.file, file);
@@ -226,7 +226,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Up
   file.length += bytes - old.bytes;
   file.open_block_bytes = bytes;
   if (file.writer.empty()) ++tx->state().resumed_blocks;
-  if (!op.server.empty()) file.writer = op.server;
+  file.SetWriter(op.server.empty() ? file.writer : op.server);
   JFS_RETURN_IF_ERROR(UpdateCaptures(tx, old.id, [&](Capture& capture) {
     capture.writers = file.writer;
     capture.block.generation_stamp = op.new_block.generation_stamp;

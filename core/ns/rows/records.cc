@@ -30,15 +30,16 @@ constexpr uint64_t kHasObjects = 256;     // files
 constexpr uint64_t kHasTypeQuotas = 512;  // directories
 constexpr uint64_t kHasPolicy = 1024;
 constexpr uint64_t kHasTrace = 2048;
-constexpr uint64_t kHasSnapshots = 4096;    // directories
-constexpr uint64_t kHasExtraLevels = 8192;  // directories
-constexpr uint64_t kHasOrigins = 16384;     // files
+constexpr uint64_t kHasSnapshots = 4096;     // directories
+constexpr uint64_t kHasExtraLevels = 8192;   // directories
+constexpr uint64_t kHasOrigins = 16384;      // files
+constexpr uint64_t kAwaitsAppender = 32768;  // files
 constexpr uint64_t kDirectoryFeatures = kHasExtraLevels | kHasPolicy | kHasTypeQuotas | kHasAcl |
                                         kHasXAttrs | kHasNameQuota | kHasSpaceQuota | kHasTrace |
                                         kHasSnapshots;
 constexpr uint64_t kFileFeatures = kHasAcl | kHasXAttrs | kHasOpenBlock | kIsRecovering |
                                    kHasTruncation | kHasWriter | kHasObjects | kHasPolicy |
-                                   kHasTrace | kHasOrigins;
+                                   kHasTrace | kHasOrigins | kAwaitsAppender;
 
 constexpr uint64_t kRowSeed = 0x6a66732d726f77;
 
@@ -213,6 +214,7 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
   bits |= Bit(file.recovering, kIsRecovering);
   bits |= Bit(file.truncated_block_bytes.has_value(), kHasTruncation);
   bits |= Bit(!file.writer.empty(), kHasWriter);
+  bits |= Bit(file.awaits_appender, kAwaitsAppender);
   bits |= Bit(HasObjects(file), kHasObjects);
   bits |= Bit(HasOrigins(file), kHasOrigins);
   bits |= Bit(file.trace != SnapshotTrace(), kHasTrace);
@@ -242,6 +244,8 @@ uint64_t GetFeatures(Decoder& in, FileRecord* file) {
     if (file->writer.empty()) in.Fail();
   }
   file->recovering = (bits & kIsRecovering) != 0;
+  file->awaits_appender = (bits & kAwaitsAppender) != 0;
+  if (file->awaits_appender && file->writer.empty()) in.Fail();
   return bits;
 }
 

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/time.h"
@@ -39,8 +40,10 @@ struct FileRecord {
   std::string holder, holder_address;
   // Set while the last block is being written: how many bytes of it are known.
   std::optional<uint64_t> open_block_bytes;
-  // The data server that may have bytes of the last block which are not stored yet. Empty: none.
+  // The data servers that may have bytes of the last block which are not stored yet. Empty: none.
   std::string writer;
+  // They cannot have any so far: an appender must first call UpdatePipeline, or cause BeginAppend.
+  bool awaits_appender = false;
   // The file waits until data servers agree on the last block. Its holder is a name that belongs to
   // the master.
   bool recovering = false;
@@ -51,6 +54,10 @@ struct FileRecord {
   StoragePolicy policy = StoragePolicy::kNone;
   SnapshotTrace trace = {};
 
+  void SetWriter(std::string servers) {
+    writer = std::move(servers);
+    awaits_appender = false;
+  }
   // The bytes that count towards a space quota, for each replica. A block that is being written
   // counts as a full one.
   uint64_t charged_bytes() const {

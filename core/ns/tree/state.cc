@@ -284,6 +284,10 @@ bool State::Bound() const {
                      [](const auto& volume) { return volume.second.bound(); });
 }
 
+uint64_t State::LastGenerationStamp() const {
+  return WithLineage(counters.lineage, counters.next_stamp - 1);
+}
+
 uint64_t State::Branch() const {
   for (const auto& [number, record] : volumes) {
     if (record.bound()) return record.branch;
@@ -316,7 +320,7 @@ uint64_t State::setting(std::string_view name) const {
 ClusterMode State::DescribeClusterMode() const {
   ClusterMode cluster_mode{
       .branch = Branch(),
-      .last_stamp = WithLineage(counters.lineage, counters.next_stamp - 1),
+      .last_stamp = LastGenerationStamp(),
       .mirrored = (outbox.record().state != MirrorState::kOff && !outbox.record().foreign) ||
                   holds.InheritedMillis(counters) > 0,
       .captures = snapshots.header().captures > 0};
@@ -427,10 +431,6 @@ BlockId Transaction::NextBlockId() const {
 
 uint64_t Transaction::NewGenerationStamp() {
   return WithLineage(state_.counters.lineage, state_.counters.next_stamp++);
-}
-
-uint64_t Transaction::LastGenerationStamp() const {
-  return WithLineage(state_.counters.lineage, state_.counters.next_stamp - 1);
 }
 
 LeaseId Transaction::LeaseFor(const std::string& holder) {

@@ -175,6 +175,7 @@ struct State {
   uint64_t setting(std::string_view name) const;
   // Returns VolumeInfo::branch. If no volume is bound, it is the one that a binding would choose.
   uint64_t Branch() const;
+  uint64_t LastGenerationStamp() const;
   std::vector<VolumeInfo> DescribeVolumes() const;
   ClusterMode DescribeClusterMode() const;
 
@@ -237,7 +238,7 @@ class Transaction {
   // Returns the id that NewBlock will use next.
   BlockId NextBlockId() const;
   uint64_t NewGenerationStamp();
-  uint64_t LastGenerationStamp() const;
+  uint64_t LastGenerationStamp() const { return state_.LastGenerationStamp(); }
   // Returns the lease of `holder`: the one it has, or a new one. A lease ends with its last live
   // file.
   LeaseId LeaseFor(const std::string& holder);

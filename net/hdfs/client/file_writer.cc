@@ -48,8 +48,6 @@ Result<std::unique_ptr<FileWriter>> FileWriter::Append(FileSystem* fs, const std
     if (last.has_b()) writer->previous_ = last.b();
     return writer;
   }
-  // Not only with the first byte: a server without a replica cannot tell readers the block's length
-  // once it has restarted.
   writer->pipeline_.emplace(fs, &writer->file_, std::move(last), &writer->excluded_);
   if (const Result<void> opened = writer->pipeline_->Append(); !opened.ok()) {
     writer->GiveUp();
