@@ -7,6 +7,7 @@ import contextlib
 import json
 import os
 import shutil
+import signal
 import socket
 import threading
 from subprocess import PIPE
@@ -90,6 +91,18 @@ def test_idle_appenders_outlast_a_restart_of_their_pipelines(check, cluster, tel
     tell("die /")
     recover_lease(tell)
     check.that("the recovery of the other is not forced", tell("read /wal") == "aa" and "forced" not in cluster.fs("-fsck", "/").text)
+
+
+def test_a_reader_waits_for_the_servers_of_a_restarted_master(check, cluster, tell):
+    cluster.start(masters=1, data_servers=1)
+    tell("create /wal")
+    tell("sync /wal aa")
+    server = cluster.files.daemon("data-1", []).pid
+    os.kill(server, signal.SIGSTOP)
+    cluster("kill", 1)
+    cluster.files.masters()[0].start()
+    threading.Timer(3, os.kill, (server, signal.SIGCONT)).start()
+    check.that("the open file", tell("read /wal") == "aa")
 
 
 @pytest.mark.parametrize("end", ["close /wal", "die /"])

@@ -51,6 +51,11 @@ ServiceFacts FactsWith(const std::vector<std::string>& servers) {
   return facts;
 }
 
+ServiceFacts Settled(ServiceFacts facts) {
+  facts.block_manager.servers().Expire(kNow + blocks::DataServerRegistry::kSettling);
+  return facts;
+}
+
 // Plans a call to the port of kNamespace.
 template <typename Request>
 Plan PlanWith(const ServiceFacts& facts, std::string_view method, const std::string& text) {
@@ -134,8 +139,18 @@ TEST(DataServersInAnswers, AServerAsClientsSeeIt) {
   EXPECT_THAT(block.storagetypes(), ElementsAre(DISK));
 }
 
+TEST(DataServersInAnswers, AReaderRetriesUntilANewMasterCanKnowTheWriters) {
+  const ServiceFacts facts = FactsWith({"a"});
+  const ns::BlockLocations in{.under_construction = true, .last_block = ns::Block{.id = 2}};
+  const Plan plan = PlanWith<GetBlockLocationsRequestProto>(facts, "getBlockLocations",
+                                                            "src: '/f' offset: 0 length: 1");
+  const Answer answer = AnswerTo(facts, plan, {.value = in, .server = "b"});
+  EXPECT_THAT(answer.error.value().exception_class, HasSubstr("RetriableException"));
+  EXPECT_THAT(ServersAt(LocationsFor(facts, in, "a,b").lastblock()), ElementsAre("a"));
+}
+
 TEST(DataServersInAnswers, TheLastBlockOfAnOpenFileIsAtItsWriter) {
-  const ServiceFacts facts = FactsWith({"a", "b", "c"});
+  const ServiceFacts facts = Settled(FactsWith({"a", "b", "c"}));
   ns::BlockLocations in{.file_length = 100, .under_construction = true, .file_id = 16390};
   in.blocks = {{.id = 1, .bytes = 100, .object = kStored}, {.id = 2, .bytes = 50}};
   in.last_block = in.blocks[1];
@@ -175,7 +190,7 @@ TEST(DataServersInAnswers, TheLastBlockOfAnOpenFileIsAtItsWriter) {
 }
 
 TEST(DataServersInAnswers, AnOpenBlockWithoutReachableWritersIsNotEmpty) {
-  ServiceFacts facts = FactsWith({"a", "b"});
+  ServiceFacts facts = Settled(FactsWith({"a", "b"}));
   blocks::DataServerInfo starting = ServerNamed("b");
   starting.ready = false;
   ASSERT_TRUE(facts.block_manager.servers().Report(starting, kNow).ok());

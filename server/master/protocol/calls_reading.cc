@@ -30,6 +30,17 @@ void PlanGetFileLinkInfo(const ServiceFacts&, const GetFileLinkInfoRequestProto&
   Ask(plan, ns::GetFileInfo{.path = in.src()}, StatusAnswer<GetFileLinkInfoResponseProto>);
 }
 
+// Java cannot open a file whose open block has no location, and does not ask again. A NameNode that
+// has just started also makes it retry.
+Answer UnlessWritersAreAwaited(const ServiceFacts& facts, const ns::Reply& reply,
+                               const LocatedBlocksProto& located, Answer answer) {
+  if (reply.server.empty() || !located.lastblock().locs().empty() ||
+      facts.block_manager.servers().settled())
+    return answer;
+  return Failed(rpc::RetriableError(
+      "This master has just started, and the servers of the file's open block have not reported."));
+}
+
 template <bool kMayRead>
 Answer LocatedStatusAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   GetLocatedFileInfoResponseProto out;
@@ -42,7 +53,7 @@ Answer LocatedStatusAnswer(const ServiceFacts& facts, const Plan& plan, const ns
       if (kMayRead) GrantReads(facts, out.mutable_fs()->mutable_locations());
     }
   }
-  return Serialized(out);
+  return UnlessWritersAreAwaited(facts, reply, out.fs().locations(), Serialized(out));
 }
 
 // The second reply says whether the caller may read a file, and which one.
@@ -252,7 +263,7 @@ Answer BlockLocationsAnswer(const ServiceFacts& facts, const Plan& plan, const n
   GetBlockLocationsResponseProto out;
   FillLocations(facts, plan, Get<ns::BlockLocations>(reply), reply.server, out.mutable_locations());
   GrantReads(facts, out.mutable_locations());
-  return Serialized(out);
+  return UnlessWritersAreAwaited(facts, reply, out.locations(), Serialized(out));
 }
 
 void PlanGetBlockLocations(const ServiceFacts&, const GetBlockLocationsRequestProto& in,
