@@ -44,14 +44,10 @@ Result<std::unique_ptr<FileWriter>> FileWriter::Append(FileSystem* fs, const std
   JFS_ASSIGN_OR_FAIL(FileSystem::OpenFile open, fs->Append(path, new_block, &last));
   std::unique_ptr<FileWriter> writer(new FileWriter(fs, std::move(open)));
   JFS_RETURN_IF_FAILED(writer->OpenCipher());
-  if (last.locs().empty()) {
-    if (last.has_b()) writer->previous_ = last.b();
-    return writer;
-  }
-  writer->pipeline_.emplace(fs, &writer->file_, std::move(last), &writer->excluded_);
-  if (const Result<void> opened = writer->pipeline_->Append(); !opened.ok()) {
-    writer->GiveUp();
-    return opened.failure();
+  if (!last.locs().empty()) {
+    writer->partly_ = std::move(last);
+  } else if (last.has_b()) {
+    writer->previous_ = last.b();
   }
   return writer;
 }
@@ -66,6 +62,12 @@ Result<void> FileWriter::OpenCipher() {
   }
   cipher_ = *std::move(cipher);
   return {};
+}
+
+Result<void> FileWriter::ContinueBlock() {
+  if (!partly_.has_value()) return {};
+  pipeline_.emplace(fs_, &file_, *std::exchange(partly_, std::nullopt), &excluded_);
+  return pipeline_->Append();
 }
 
 Result<void> FileWriter::WriteAll(ByteSource* source) {
@@ -88,6 +90,7 @@ void FileWriter::GiveUp() {
 }
 
 Result<void> FileWriter::Write(std::string_view data) {
+  JFS_RETURN_IF_FAILED(ContinueBlock());
   if (cipher_ != nullptr) {
     data = cipher_->Apply(length_, data);
     ciphertext_crc32c_ = Crc32c(data, ciphertext_crc32c_);
@@ -158,6 +161,8 @@ Result<void> FileWriter::FinishBlock() {
 }
 
 Result<void> FileWriter::Close() {
+  // The data servers end the old last block too, even if nothing comes after it.
+  JFS_RETURN_IF_FAILED(ContinueBlock());
   JFS_RETURN_IF_FAILED(pipeline_.has_value() ? FinishBlock() : Result<void>());
   Duration pause = kFirstQuestionPause;
   for (int question = 1; question < kMostQuestions; ++question, pause *= 2) {

@@ -54,6 +54,8 @@ class FileWriter {
       : fs_(fs), file_(std::move(file)), length_(file_.status.length()) {}
   // Closes the file if that fails.
   Result<void> OpenCipher();
+  // Sets up the pipeline of `partly_`, if there is such a block.
+  Result<void> ContinueBlock();
   Result<void> BeginBlock();
   Result<LocatedBlock> AskForBlock();
   Result<void> FinishBlock();
@@ -63,8 +65,9 @@ class FileWriter {
   uint64_t length_;
   std::unique_ptr<FileCipher> cipher_;  // or null
   uint32_t ciphertext_crc32c_ = 0;
-  bool previous_is_own_ = false;       // the masters do not have its length yet
-  std::optional<BlockName> previous_;  // the last block that is finished
+  bool previous_is_own_ = false;        // the masters do not have its length yet
+  std::optional<BlockName> previous_;   // the last block that is finished
+  std::optional<LocatedBlock> partly_;  // the file's last block, which has room for more
   ExcludedServers excluded_;
   std::optional<WritePipeline> pipeline_;
 };
