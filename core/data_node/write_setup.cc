@@ -174,13 +174,12 @@ class WriteSetup {
     return PutCutMarker(volume_, block.id, block.generation_stamp - 1);
   }
 
-  // The masters must hear of an appender before its first byte. One that keeps the block's stamp
-  // never calls updatePipeline.
+  // No replica may exist before the masters have heard of the appender. They cannot rely on its
+  // updatePipeline: Go's client never calls that, not even after it has taken a new stamp.
   absl::Status ReportAppender() const {
-    const uint64_t stamp = plan_.generation_stamp;
-    if (!known_.has_value() || !known_->awaits_appender || known_->block.generation_stamp != stamp)
-      return absl::OkStatus();
-    return context_.masters->Tell(ns::BeginAppend{known_->file_id, request_.block, stamp});
+    if (!known_.has_value() || !known_->awaits_appender) return absl::OkStatus();
+    return context_.masters->Tell(
+        ns::BeginAppend{known_->file_id, request_.block, known_->block.generation_stamp});
   }
 
   absl::Status AskMasters() {

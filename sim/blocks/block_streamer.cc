@@ -40,9 +40,7 @@ BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::stri
 absl::Status BlockStreamer::Run() {
   site_->oracle->OnSending(job_.block.id, job_.holder, job_.bytes);
   if (job_.appends) {
-    // Go's client neither takes a new stamp for an append, nor tells the masters that it begins.
-    const bool keeps_stamp = job_.block.generation_stamp % 3 == 0;
-    if (!keeps_stamp || !Connect(WriteStage::kAppend, job_.block.generation_stamp))
+    if (job_.block.generation_stamp % 3 != 0 || !AppendAsGo())
       JFS_RETURN_IF_ERROR(Recover(WriteStage::kAppend));
   } else if (!Connect(WriteStage::kCreate, 0)) {
     excluded_->insert(bad_);
@@ -95,6 +93,18 @@ bool BlockStreamer::Connect(WriteStage stage, uint64_t new_stamp) {
   }
   bad_.clear();
   return true;
+}
+
+// It never calls updatePipeline, and takes a new stamp only to repeat an attempt.
+bool BlockStreamer::AppendAsGo() {
+  uint64_t stamp = job_.block.generation_stamp;
+  if (stamp % 2 == 0) {
+    const auto renewed =
+        site_->masters->Do<ns::Block>(ns::UpdateBlockForPipeline{job_.block, job_.holder});
+    if (!renewed.ok()) return false;
+    stamp = job_.token.generation_stamp = renewed->generation_stamp;
+  }
+  return Connect(WriteStage::kAppend, stamp);
 }
 
 absl::Status BlockStreamer::Recover(WriteStage stage) {

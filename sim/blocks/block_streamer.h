@@ -49,6 +49,7 @@ class BlockStreamer {
  private:
   // These set `bad_` when they fail.
   bool Connect(blocks::WriteStage stage, uint64_t new_stamp);
+  bool AppendAsGo();
   bool Stream();
   bool Idle();
   bool Exchange(const std::vector<blocks::Packet>& packets);

@@ -84,7 +84,9 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   const blocks::LocatedFile file =
       blocks::LocateFile(*answer->manager, 1, *located, answer->reply.server, {});
   if (!file.last.has_value()) return;
-  const bool open = !file.last_complete && !answer->reply.server.empty();
+  // Go's client takes the last block for open as long as the file is.
+  const bool as_go = located->under_construction && file.last_complete && call % 2 == 0;
+  const bool open = as_go || (!file.last_complete && !answer->reply.server.empty());
   if (file.last_complete && located->under_construction)
     site_->oracle->CheckLength(file.last->block.id, file.last->block.bytes, start_);
   const blocks::LocatedBlock& chosen = open || file.blocks.empty()

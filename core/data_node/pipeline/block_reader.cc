@@ -38,6 +38,18 @@ absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_
       " was written after the moment that this cluster has loaded. Recover the lease of the file"));
 }
 
+// Returns the length of an open file's last block, if the masters know that no replica has more.
+// Go's client asks for it although the locations say that the block is complete.
+std::optional<uint64_t> FindStoredLength(const Context& context, ns::BlockId block,
+                                         uint64_t generation_stamp) {
+  const absl::StatusOr<ns::BlockState> known = context.masters->FindBlock(/*file=*/0, block);
+  if (!known.ok() || !known->block.object.exists() ||
+      known->block.generation_stamp != generation_stamp ||
+      !(known->writers.empty() || known->awaits_appender))
+    return std::nullopt;
+  return known->stored_bytes();
+}
+
 absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken& token,
                                         ns::BlockId block, uint64_t generation_stamp,
                                         uint64_t wanted_bytes) {
@@ -116,6 +128,7 @@ absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block
     if (known_bytes > 0) return known_bytes;
     return absl::NotFoundError(Concat("Block ", block, " is not here"));
   }
+  if (const auto stored = FindStoredLength(context, block, generation_stamp)) return *stored;
   return absl::UnavailableError(
       Concat("This data server has restarted, and does not know the length of block ", block,
              ". If its writer has died, recover the lease of the file"));

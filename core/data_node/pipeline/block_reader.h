@@ -21,7 +21,7 @@ namespace jfs::blocks {
 
 // Returns how many bytes of an open block a reader may see: at least all that were acknowledged
 // when it got `generation_stamp` and `known_bytes` from the masters. NotFound if there are none.
-// Unavailable if this server cannot know, because it has restarted.
+// Unavailable if this server cannot know, because it has restarted. Only then it asks the masters.
 absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block,
                                        uint64_t generation_stamp, uint64_t known_bytes);
 

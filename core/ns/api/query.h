@@ -176,7 +176,7 @@ struct ListVolumes {
 };
 // Finds a block of a file, in any namespace. Superuser only.
 struct FindBlock {
-  InodeId file_id = 0;
+  InodeId file_id = 0;  // 0: the open file that ends with this block
   BlockId block = 0;
 
   static constexpr auto kInfo = QueryInfo(Scope::kCluster, AnsweredBy::kLeader, Audit::kNone);

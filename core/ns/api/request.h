@@ -627,9 +627,9 @@ struct ReserveStamps {
   static void Fields(auto& a, auto& self) { a(self.count); }
 };
 
-// Reports that a data server begins a replica with the generation stamp that an append has given
-// the block. Until this or UpdatePipeline, readers and block recovery rely on the stored bytes.
-// Most clients take a new stamp, and need no such report. Refused if the writer has lost the block.
+// Reports that a data server is about to begin the first replica for an appender. Until then,
+// readers and block recovery rely on the stored bytes. Refused if the block is under recovery, or
+// has been given a later generation stamp.
 struct BeginAppend {
   InodeId file_id = 0;
   BlockId block = 0;

@@ -82,7 +82,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
     if (tx->state().Bound() && !tx->state().bugs.Has(PlantedBug::kD31AppendKeepsStamp)) {
       RenewGenerationStamp(tx, &file, &*last);
     }
-    tx->state().open_files.SetOpenBlock(file.id, last->block.id);
     file.open_block_bytes = last->block.bytes;
     file.SetWriter(FirstServers(op.server, file.replication));
     file.awaits_appender =
@@ -94,6 +93,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
       file.truncated_block_bytes = last->block.bytes;
     }
   }
+  if (last) tx->state().open_files.SetLastBlock(file.id, last->block.id);
   // A writer that starts a new block needs the last one too: it names it as `previous`.
   if (last && (into_last || op.new_block)) {
     point.last_block = last->block;
@@ -161,7 +161,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
     if (start < op.new_length) {
       // Only data servers can cut a block. The file stays open until they have done it.
       Open(&file, op.client_name, call.caller.address);
-      tx->state().open_files.SetOpenBlock(file.id, last->block.id);
+      tx->state().open_files.SetLastBlock(file.id, last->block.id);
       file.open_block_bytes = bytes;
       file.recovering = true;
       file.truncated_block_bytes = op.new_length - start;

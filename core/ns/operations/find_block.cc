@@ -156,7 +156,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   if (!call.caller.superuser) {
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "findBlock"});
   }
-  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, query.file_id));
+  const InodeId id = query.file_id != 0 ? query.file_id : state.open_files.FindByBlock(query.block);
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, id));
   std::optional<BlockAt> at;
   if (file.ns != 0) {
     JFS_ASSIGN_OR_RETURN(at, FindBlockOf(view, file.record, query.block));

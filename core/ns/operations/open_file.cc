@@ -162,7 +162,7 @@ void AddOpenBlock(Transaction* tx, FileRecord* file, const Block& block) {
   ++file->block_count;
   file->length += block.bytes;
   file->open_block_bytes = block.bytes;
-  tx->state().open_files.SetOpenBlock(file->id, block.id);
+  tx->state().open_files.SetLastBlock(file->id, block.id);
   SetBlock(tx, file, file->block_count - 1, block, 0);
 }
 

@@ -119,7 +119,7 @@ TEST(IdleAppenderTest, ReadersNeedNoPipelineUntilItIsUpdated) {
   EXPECT_EQ(WritersForReader(cluster), "s");
 }
 
-TEST(IdleAppenderTest, ADataServerReportsOneThatKeepsTheStamp) {
+TEST(IdleAppenderTest, ADataServerReportsThatItHasConnected) {
   Cluster cluster{SetMirror{}};
   cluster.Bind();
   const InodeId file = cluster.Write("/f").file_id;
@@ -129,6 +129,17 @@ TEST(IdleAppenderTest, ADataServerReportsOneThatKeepsTheStamp) {
   EXPECT_TRUE(cluster.Find(file, block.id).awaits_appender);
   EXPECT_EQ(cluster.Run(BeginAppend{file, block.id, block.generation_stamp}).code, Code::kOk);
   EXPECT_EQ(WritersForReader(cluster), "s");
+}
+
+TEST(IdleAppenderTest, TheLastBlockIsFoundWithoutItsFile) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  const StoreBlock stored = cluster.Write("/f");
+  EXPECT_EQ(cluster.Find(0, stored.block).block.id, 0u);
+  cluster.Run(Append{"/f", "a", /*new_block=*/true});
+  EXPECT_EQ(cluster.Find(0, stored.block).block.bytes, 5u);
+  cluster.Reopen();
+  EXPECT_EQ(cluster.Find(0, stored.block).file_id, stored.file_id);
 }
 
 TEST(IdleAppenderTest, MayHaveGoneOnAfterTheMomentThatARecoveryHasLoaded) {
@@ -318,8 +329,9 @@ TEST(OwnershipTest, AnAppendMakesEarlierReplicasStale) {
     EXPECT_GT(last.generation_stamp, stored.generation_stamp);
     EXPECT_EQ(cluster.Run(stored).code, Code::kBlockNotWritten);
     last.object = stored.object;
-    EXPECT_EQ(cluster.Find(stored.file_id, last.id),
-              (BlockState{stored.file_id, 1, last, true, false, "s"}));
+    BlockState reopened{stored.file_id, 1, last, true, false, "s"};
+    reopened.awaits_appender = true;
+    EXPECT_EQ(cluster.Find(stored.file_id, last.id), reopened);
     EXPECT_EQ(cluster.Run(Complete{path, "w", stored.file_id, last}).value, Value(Truth{true}));
   }
   EXPECT_TRUE(cluster.Dead().objects.empty());

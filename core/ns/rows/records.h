@@ -42,7 +42,7 @@ struct FileRecord {
   std::optional<uint64_t> open_block_bytes;
   // The data servers that may have bytes of the last block which are not stored yet. Empty: none.
   std::string writer;
-  // They cannot have any so far: an appender must first call UpdatePipeline, or cause BeginAppend.
+  // They cannot have any so far: the file was opened for an append, and BeginAppend is due.
   bool awaits_appender = false;
   // The file waits until data servers agree on the last block. Its holder is a name that belongs to
   // the master.

@@ -123,9 +123,9 @@ absl::Status LoadPendingObjects(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kPendingDeath, restore);
 }
 
-// Returns the id of the block that is being written, or 0. If its row is missing, fsck reports it.
-absl::StatusOr<BlockId> ReadOpenBlockId(const kv::View& view, const FileRecord& file) {
-  if (!file.open_block_bytes || file.block_count == 0) return BlockId{0};
+// Returns the id of the last block, or 0. If its row is missing, fsck reports it.
+absl::StatusOr<BlockId> ReadLastBlockId(const kv::View& view, const FileRecord& file) {
+  if (file.block_count == 0) return BlockId{0};
   if (file.block_count <= kInlineBlocks) return file.inline_blocks.back().id;
   const std::string key = BlockKey(file.id, static_cast<uint32_t>(file.block_count - 1));
   JFS_ASSIGN_OR_RETURN(const auto row, ReadRecord<Block>(view, key));
@@ -139,8 +139,8 @@ absl::Status LoadOpenBlocks(const kv::View& view, State* state) {
                          ReadEntry(view, file.record.directory, file.record.name));
     if (!entry) continue;  // fsck reports it
     state->open_files.NoteEntry(id, entry->record.file);
-    JFS_ASSIGN_OR_RETURN(const BlockId block, ReadOpenBlockId(view, entry->record.file));
-    if (block != 0) state->open_files.SetOpenBlock(id, block);
+    JFS_ASSIGN_OR_RETURN(const BlockId block, ReadLastBlockId(view, entry->record.file));
+    if (block != 0) state->open_files.SetLastBlock(id, block);
   }
   return absl::OkStatus();
 }
@@ -220,7 +220,7 @@ void OpenFiles::Remove(InodeId id, RowWriter* rows) {
   Forget(id);
   synced_.erase(id);
   recovering_.erase(id);
-  ForgetOpenBlock(id);
+  ForgetLastBlock(id);
 }
 
 void OpenFiles::NoteEntry(InodeId id, const FileRecord& file) {
@@ -230,17 +230,17 @@ void OpenFiles::NoteEntry(InodeId id, const FileRecord& file) {
   if (file.open_block_bytes.value_or(0) > 0 && !file.writer.empty()) synced_[id] = file.owner;
 }
 
-void OpenFiles::SetOpenBlock(InodeId id, BlockId block) {
-  ForgetOpenBlock(id);
-  open_blocks_[id] = block;
+void OpenFiles::SetLastBlock(InodeId id, BlockId block) {
+  ForgetLastBlock(id);
+  last_blocks_[id] = block;
   by_block_[block] = id;
 }
 
-void OpenFiles::ForgetOpenBlock(InodeId id) {
-  const auto at = open_blocks_.find(id);
-  if (at == open_blocks_.end()) return;
+void OpenFiles::ForgetLastBlock(InodeId id) {
+  const auto at = last_blocks_.find(id);
+  if (at == last_blocks_.end()) return;
   by_block_.erase(at->second);
-  open_blocks_.erase(at);
+  last_blocks_.erase(at);
 }
 
 InodeId OpenFiles::FindByBlock(BlockId block) const {

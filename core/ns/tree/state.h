@@ -65,9 +65,9 @@ class OpenFiles {
   const std::map<InodeId, std::string>& synced() const { return synced_; }
   // The files that wait for the recovery of their last block.
   const std::set<InodeId>& recovering() const { return recovering_; }
-  // Notes that a block was opened at the end of the file. It is not a part of the row either.
-  void SetOpenBlock(InodeId id, BlockId block);
-  // Returns the file that has opened this block last, or 0. It may have closed the block since.
+  // Notes the last block of a file, which may be complete. It is not a part of the row either.
+  void SetLastBlock(InodeId id, BlockId block);
+  // Returns the open file for which this block was noted last, or 0.
   InodeId FindByBlock(BlockId block) const;
   struct Lease {
     // The lease of the holder's live files. Files in deleted directories, which are only waiting to
@@ -84,7 +84,7 @@ class OpenFiles {
   bool AnyLive(const std::string& holder, const DirectoryTree& tree) const;
 
  private:
-  void ForgetOpenBlock(InodeId id);
+  void ForgetLastBlock(InodeId id);
   void Forget(InodeId id);
 
   std::map<InodeId, File> files_;
@@ -92,7 +92,7 @@ class OpenFiles {
   std::map<InodeId, uint64_t> by_directory_;  // how many files each has
   std::set<InodeId> recovering_;
   std::map<InodeId, std::string> synced_;
-  std::map<InodeId, BlockId> open_blocks_;
+  std::map<InodeId, BlockId> last_blocks_;
   std::map<BlockId, InodeId> by_block_;
 };
 

@@ -413,6 +413,10 @@ const std::map<std::string, OperationReader>& StorageReaders() {
        [](Words* w) -> ns::Operation {
          return ns::ReserveStamps{static_cast<uint32_t>(w->Number("count", 1))};
        }},
+      {"begin-append",
+       [](Words* w) -> ns::Operation {
+         return ns::BeginAppend{w->Number("id", 0), w->Number("block", 0), w->Number("stamp", 0)};
+       }},
       {"stored",
        [](Words* w) -> ns::Operation {
          ns::StoreBlock call;

@@ -257,11 +257,21 @@ func main() {
 	reads(client, "after the failover", before)
 	steps(client, "after", after)
 	contents(client, "after", after)
+	// This client asks a data server for the length of any open file.
+	var idle []*hdfs.FileWriter
+	for _, directory := range []string{before, after} {
+		writer, err := client.Append(path.Join(directory, "small"))
+		step("open an idle appender", err)
+		idle = append(idle, writer)
+	}
 	fmt.Println("restart a data server now")
 	_, err = answers.ReadString('\n')
 	step("go on again", err)
 	reads(client, "after the restart", before)
 	reads(client, "after the restart, too", after)
+	for _, writer := range idle {
+		step("close an idle appender", closes(writer))
+	}
 	restarted := path.Join(os.Args[2], "restarted")
 	step("mkdir", client.Mkdir(restarted, 0755))
 	contents(client, "restarted", restarted)
