@@ -197,6 +197,6 @@ def test_rolling_restart(check, site, cluster, programs, ask):
     for name, files in snapshots.items():
         changed = files.items() ^ read_snapshot(site, name).items()
         check.that(f"the {len(files)} files of snapshot {name} are unchanged", not changed, changed)
-    plain, raw = (cluster.fs("-cat", f"{prefix}/hbase/hbase.id").must().stdout for prefix in ("", "/.reserved/raw"))
+    plain, raw = (cluster.fs("-cat", f"{prefix}/hbase/hbase.id").stdout for prefix in ("", "/.reserved/raw"))
     check.that("HBase's files are encrypted", plain.startswith(b"PBUF") and len(raw) == len(plain) and raw != plain, raw)
     check.succeeds("equal states", cluster.jfs("-stateHash", "--wait", 60))
