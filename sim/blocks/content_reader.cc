@@ -87,7 +87,8 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   // Go's client takes the last block for open as long as the file is.
   const bool as_go = located->under_construction && file.last_complete && call % 2 == 0;
   const bool open = as_go || (!file.last_complete && !answer->reply.server.empty());
-  if (file.last_complete && located->under_construction)
+  const bool growing = !located->last_block_complete;
+  if (growing && file.last_complete)
     site_->oracle->CheckLength(file.last->block.id, file.last->block.bytes, start_);
   const blocks::LocatedBlock& chosen = open || file.blocks.empty()
                                            ? *file.last
@@ -102,7 +103,7 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   // Clients prefer a server near to them.
   std::swap(servers.front(), servers[dice_.Between(0, servers.size() - 1)]);
   Sleep(dice_.Between(0, dice_.Percent(20) ? kSecond : 5 * kMillisecond));
-  const uint64_t bytes = open ? AskLength(servers).value_or(0) : token_.bytes;
+  const uint64_t bytes = open ? AskLength(servers, growing).value_or(0) : token_.bytes;
   if (bytes == 0) return;
   Sleep(dice_.Between(0, dice_.Percent(open ? 5 : 30) ? 8 * kSecond : 100 * kMillisecond));
   Read(servers.front(), dice_.Percent(50) ? bytes : dice_.Between(1, bytes));
@@ -119,7 +120,8 @@ void ContentReader::WatchObjects() const {
       });
 }
 
-std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>& servers) {
+std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>& servers,
+                                                 bool growing) {
   std::optional<uint64_t> length = 0;  // if no server has a replica
   for (const std::string& server : servers) {
     const auto told = AskVisibleLength(site_->servers.at(server), block_);
@@ -132,7 +134,12 @@ std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>&
   if (!length.has_value()) return length;
   site_->probes->Hit(Probe::kOpenBlocksRead);
   // The replicas of a file that was deleted meanwhile are removed.
-  if (FindBlock().block.id != 0) site_->oracle->CheckLength(block_.id, *length, start_);
+  if (FindBlock().block.id == 0) return length;
+  if (growing) {
+    site_->oracle->CheckLength(block_.id, *length, start_);
+  } else if (*length < block_.bytes && !site_->oracle->WasReshaped(start_)) {
+    Violate("reader", Concat("a data server reports too few bytes of complete block ", block_.id));
+  }
   return length;
 }
 

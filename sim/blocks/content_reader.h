@@ -29,7 +29,7 @@ class ContentReader {
 
  private:
   // Returns nothing if the client fails with an error.
-  std::optional<uint64_t> AskLength(const std::vector<std::string>& servers);
+  std::optional<uint64_t> AskLength(const std::vector<std::string>& servers, bool growing);
   // Checks at the end of the grace that the located objects still exist. Few reads come so late.
   void WatchObjects() const;
   void Read(const std::string& server, uint64_t bytes);
