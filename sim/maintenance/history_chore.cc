@@ -1,9 +1,7 @@
 #include "sim/maintenance/history_chore.h"
 
-#include <algorithm>
 #include <map>
 #include <memory>
-#include <ranges>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -36,6 +34,14 @@ uint64_t CountRowsBelow(const kv::View& rows, const std::string& prefix) {
   uint64_t count = 0;
   for (auto it = rows.Scan(prefix, ns::EndOf(prefix)); it->Valid(); it->Next()) ++count;
   return count;
+}
+
+std::vector<const ns::Operation*> ListChanges(const CommittedHistory::Entry& entry) {
+  std::vector<const ns::Operation*> changes;
+  for (const CommittedHistory::Command& one : entry.commands) {
+    if (one.changed) changes.push_back(&one.command.operation);
+  }
+  return changes;
 }
 
 }  // namespace
@@ -141,26 +147,28 @@ absl::Status HistoryChore::Inquire(const history::KeptJournal& journal, const st
   if (deletion == nullptr) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(const history::DeletionStart start,
                        FindDeletionStart(journal, *deletion, kInquiryBytes));
-  JFS_ASSIGN_OR_RETURN(const kv::MemoryStore rows,
-                       ReadDeletedRows(journal, *deletion, start, kInquiryBytes));
-  const uint64_t first = indexes.lower_bound(start.moment.sequence())->second;
-  // The journal has only the sum of the changes of one entry. During a series of deletions, other
-  // calls may change attributes of the tree, or rename a directory above it.
-  const auto is_sole_deletion = [&](uint64_t index) {
-    auto changes = committed.at(index).commands |
-                   std::views::filter([](const auto& one) { return one.changed; });
-    return std::ranges::distance(changes) <= 1 &&
-           (index == indexes[deletion->moment.sequence()] ||
-            std::ranges::all_of(changes, [](const auto& one) {
-              return std::holds_alternative<ns::Delete>(one.command.operation);
-            }));
-  };
-  if (std::ranges::all_of(std::views::iota(first, indexes[deletion->moment.sequence()] + 1),
-                          is_sole_deletion)) {
-    CheckDeleted(rows, deletion->entry_key, path, first - 1);
+  const auto check_since = [&](const history::DeletionStart& since,
+                               uint64_t index) -> absl::Status {
+    JFS_ASSIGN_OR_RETURN(const kv::MemoryStore rows,
+                         ReadDeletedRows(journal, *deletion, since, kInquiryBytes));
+    CheckDeleted(rows, deletion->entry_key, path, index - 1);
     setting_.probes->Hit(Probe::kUndeletes);
+    return absl::OkStatus();
+  };
+  const uint64_t first = indexes.lower_bound(start.moment.sequence())->second;
+  const uint64_t last = indexes[deletion->moment.sequence()];
+  // The journal has only the sum of the changes of one entry.
+  if (ListChanges(committed.at(last)).size() != 1) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(check_since({deletion->moment}, last));
+  // During a series of deletions, other calls may change attributes of the tree, or rename a
+  // directory above it.
+  for (uint64_t index = first; index < last; ++index) {
+    const std::vector<const ns::Operation*> changes = ListChanges(committed.at(index));
+    if (changes.empty()) continue;
+    if (changes.size() > 1 || !std::holds_alternative<ns::Delete>(*changes.front()))
+      return absl::OkStatus();
   }
-  return absl::OkStatus();
+  return first == last ? absl::OkStatus() : check_since(start, first);
 }
 
 void HistoryChore::CheckDeleted(const kv::View& rows, const std::string& key,
