@@ -6,10 +6,12 @@
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
 import socket
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from subprocess import PIPE
 
 import pytest
@@ -93,6 +95,22 @@ def test_idle_appenders_outlast_a_restart_of_their_pipelines(check, cluster, tel
     check.that("the recovery of the other is not forced", tell("read /wal") == "aa" and "forced" not in cluster.fs("-fsck", "/").text)
 
 
+@pytest.mark.parametrize("flushed", [b"", b"bb"])
+def test_the_shell_appends_across_a_restart(check, cluster, tell, flushed):
+    cluster.start(masters=1, data_servers=2)
+    for command in "create /log", "write /log 6161", "close /log":
+        tell(command)
+    with spawn(*cluster.fs_command("-appendToFile", "-", "/log"), stdin=PIPE) as appender:
+        appender.stdin.write(flushed)
+        appender.stdin.flush()
+        wait_for("the append", lambda: tell("closed /log") == "false" and cluster.fs("-cat", "/log").stdout == b"aa" + flushed)
+        for number in 1, 2:
+            restart(cluster, number)
+        check.that("a reader gets the file", cluster.fs("-cat", "/log").stdout == b"aa" + flushed)
+        appender.communicate(b"cc")
+    check.that("the append succeeds", appender.returncode == 0 and cluster.fs("-cat", "/log").stdout == b"aa" + flushed + b"cc")
+
+
 def test_a_reader_waits_for_the_servers_of_a_restarted_master(check, cluster, tell):
     cluster.start(masters=1, data_servers=1)
     tell("create /wal")
@@ -101,8 +119,15 @@ def test_a_reader_waits_for_the_servers_of_a_restarted_master(check, cluster, te
     os.kill(server, signal.SIGSTOP)
     cluster("kill", 1)
     cluster.files.masters()[0].start()
-    threading.Timer(3, os.kill, (server, signal.SIGCONT)).start()
-    check.that("the open file", tell("read /wal") == "aa")
+    metrics = f"http://127.0.0.1:{cluster.files.setting('namespace.http.port')}/metrics"
+    with ThreadPoolExecutor() as pool:
+        read = pool.submit(tell, "read /wal")
+        try:
+            wait_for("a refusal", lambda: re.search(r'^jfs_method_errors\S*"getBlockLocations"\S* [1-9]',
+                                                    run("curl", "-s", "--noproxy", "*", metrics).out, re.M))
+        finally:
+            os.kill(server, signal.SIGCONT)
+    check.that("the open file", read.result() == "aa")
 
 
 @pytest.mark.parametrize("end", ["close /wal", "die /"])

@@ -32,11 +32,13 @@ void PlanGetFileLinkInfo(const ServiceFacts&, const GetFileLinkInfoRequestProto&
 
 // Java cannot open a file whose open block has no location, and does not ask again. A NameNode that
 // has just started also makes it retry.
-Answer UnlessWritersAreAwaited(const ServiceFacts& facts, const ns::Reply& reply,
-                               const LocatedBlocksProto& located, Answer answer) {
-  if (reply.server.empty() || !located.lastblock().locs().empty() ||
-      facts.block_manager.servers().settled())
-    return answer;
+bool AwaitsPipeline(const ServiceFacts& facts, const ns::Reply& reply,
+                    const LocatedBlocksProto& located) {
+  return !reply.server.empty() && located.lastblock().locs().empty() &&
+         !facts.block_manager.servers().settled();
+}
+
+Answer PipelineNotReported() {
   return Failed(rpc::RetriableError(
       "This master has just started, and the servers of the file's open block have not reported."));
 }
@@ -53,7 +55,8 @@ Answer LocatedStatusAnswer(const ServiceFacts& facts, const Plan& plan, const ns
       if (kMayRead) GrantReads(facts, out.mutable_fs()->mutable_locations());
     }
   }
-  return UnlessWritersAreAwaited(facts, reply, out.fs().locations(), Serialized(out));
+  if (AwaitsPipeline(facts, reply, out.fs().locations())) return PipelineNotReported();
+  return Serialized(out);
 }
 
 // The second reply says whether the caller may read a file, and which one.
@@ -262,8 +265,9 @@ void PlanGetQuotaUsage(const ServiceFacts&, const GetQuotaUsageRequestProto& in,
 Answer BlockLocationsAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   GetBlockLocationsResponseProto out;
   FillLocations(facts, plan, Get<ns::BlockLocations>(reply), reply.server, out.mutable_locations());
+  if (AwaitsPipeline(facts, reply, out.locations())) return PipelineNotReported();
   GrantReads(facts, out.mutable_locations());
-  return UnlessWritersAreAwaited(facts, reply, out.locations(), Serialized(out));
+  return Serialized(out);
 }
 
 void PlanGetBlockLocations(const ServiceFacts&, const GetBlockLocationsRequestProto& in,
