@@ -237,3 +237,26 @@ def test_an_outage_is_no_damage(check, work, superuser, cluster, new_hdfs, new_m
     check.that("the healthy file", list(client("names", f"{HERE}/data/.snapshot/only")) == ["/file"])
     assert make("Standby", "b") and make("Active", "a")
     check.succeeds("cutover, after a failover in safe mode", migrate("cutover", "--force"))
+
+
+def test_a_lost_block_of_a_snapshot(check, superuser, cluster, new_hdfs, new_migration):
+    hdfs = new_hdfs(version="2.7.7").start()
+    migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
+    client, there = migrate.client, hdfs.uri
+    client.make_root(f"{there}/data")
+    for name in "healthy", "lost":
+        client.write(f"{there}/data/{name}", BLOCK + 100)
+    client("snapshot", f"{there}/data", "only")
+    # The snapshot keeps the length, but not the second block.
+    client("rename", f"{there}/data/lost", "/moved")
+    client("truncate", f"{there}/moved", BLOCK)
+    migrate.checkpoint()
+    migrate.start()
+    wait_for("the warning", lambda: "has lost this block of" in (migrate.work / "follower.log").read_text())
+    migrate.kill()
+    migrate.start("--leave-out", "/data/lost", "--leave-out", "/data/healthy")
+    migrate.wait_for("the image", lambda status: True)
+    check.succeeds("cutover", migrate("cutover", "--force"))
+    check.that("only the damaged file is left out", list(client("names", f"{HERE}/data/.snapshot/only")) == ["/healthy"])
+    check.that("verify misses it", not migrate("verify").ok)
+    check.succeeds("verify --leave-out", migrate("verify", "--leave-out", "/data/lost"))

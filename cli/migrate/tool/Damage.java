@@ -4,7 +4,6 @@ import java.io.IOException;
 import org.apache.hadoop.fs.ChecksumException;
 import org.apache.hadoop.hdfs.BlockMissingException;
 import org.apache.hadoop.hdfs.DFSClient;
-import org.apache.hadoop.hdfs.protocol.LocatedBlock;
 import org.apache.hadoop.security.AccessControlException;
 
 /** Says that a file of the source cannot be read, and that waiting will not change that. */
@@ -23,11 +22,8 @@ final class Damage extends IOException {
           || failure instanceof ChecksumException
           || failure instanceof AccessControlException;
     try {
-      for (LocatedBlock block :
-          source.getLocatedBlocks(missing.getFile(), missing.getOffset(), 1).getLocatedBlocks()) {
-        if (block.isCorrupt() || block.getLocations().length == 0) return true;
-      }
-      return false;
+      return Browser.locate(source, missing.getFile(), missing.getOffset()).stream()
+          .anyMatch(block -> block.isCorrupt() || block.getLocations().length == 0);
     } catch (IOException e) {
       return false;
     }
