@@ -10,7 +10,7 @@ from harness import ROOT, Client, class_path, run
 
 # HDFS's checksum of the output of `seq 200000`.
 CHECKSUM = "00000200000000000000000059bd4b44dc995a21ccd0684db92b0149"
-PROGRAM = ROOT / "examples/hadoop/FileContextExample.java"
+PROGRAM = ROOT / "examples/java/FileContextExample.java"
 
 
 def test_examples(check, work, superuser, either_side):
@@ -40,7 +40,7 @@ def test_examples(check, work, superuser, either_side):
     check.succeeds("the copy is equal", run("cmp", work / "copy", numbers))
     prints("/data/context/finished", client.run(PROGRAM, "/data/context"))
 
-    run("javac", "-proc:none", "-cp", class_path(), "-d", client.conf, ROOT / "examples/hadoop/Jfs.java").must()
+    run("javac", "-proc:none", "-cp", class_path(), "-d", client.conf, ROOT / "examples/java/Jfs.java").must()
     site = client.conf / "core-site.xml"
     site.write_text(site.read_text().replace("</configuration>", "<property><name>fs.AbstractFileSystem.jfs.impl</name>"
                                              "<value>nameraft.Jfs</value></property></configuration>"))

@@ -84,7 +84,7 @@ class Site:
         self.client = Client(self.conf, cluster.masters, *settings)
         (self.conf / "log4j.properties").write_text(LOG4J)
         (work / "tmp").mkdir()
-        self.compile(ROOT / "examples/hadoop/Jfs.java", against=class_path())
+        self.compile(ROOT / "examples/java/Jfs.java", against=class_path())
 
     def compile(self, *sources, against=None):
         run("javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-d", self.conf,
