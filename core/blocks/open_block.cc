@@ -127,8 +127,11 @@ WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
   }
   if (current && begins) return Refuse(absl::StrCat(NameOf(request), " is being written already"));
   if (current) return Continue(request, stamp, *replica);
-  if (known != nullptr &&
-      (!known->open || known->recovering || known->block.generation_stamp > stamp)) {
+  // The writer of the present pipeline knows its stamp. An earlier one may have got a new stamp,
+  // too.
+  if (known != nullptr && (!known->open || known->recovering ||
+                           known->block.generation_stamp >
+                               (known->writers.empty() ? stamp : request.generation_stamp))) {
     return Refuse(absl::StrCat("the writer of ", NameOf(request), " has lost its lease"));
   }
   if (request.start > 0 &&

@@ -112,6 +112,9 @@ TEST(OpenBlockTest, HowAWriterBegins) {
   const OpenBlock replica{.generation_stamp = 5, .bytes = 10}, stale{.generation_stamp = 4};
   const OpenBlock newer{.generation_stamp = 7, .bytes = 10};
   const ns::BlockState stored{.block = {1, 5, 10, {1, 2, 10}}, .open = true};
+  // A later append has this stamp. Without a pipeline, it is from the writer's own last attempt.
+  const ns::BlockState reopened{.block = {1, 6, 10, {1, 2, 10}}, .open = true, .writers = "s"};
+  const ns::BlockState ended{.block = reopened.block, .open = true};
   const ns::BlockState recovering{.open = true, .recovering = true};
   struct Case {
     WriteStage stage;
@@ -128,6 +131,8 @@ TEST(OpenBlockTest, HowAWriterBegins) {
       {WriteStage::kTransfer, 10, &stale, &stored, Kind::kStart},
       {WriteStage::kAppend, 10, &stale, &stored, Kind::kCopy},
       {WriteStage::kAppend, 9, nullptr, &stored, Kind::kRefuse},
+      {WriteStage::kAppend, 10, nullptr, &reopened, Kind::kRefuse},
+      {WriteStage::kCloseRecovery, 10, nullptr, &ended, Kind::kConfirm},
       {WriteStage::kStreamingRecovery, 9, &replica, nullptr, Kind::kContinue},
       {WriteStage::kStreamingRecovery, 11, &replica, nullptr, Kind::kRefuse},
       {WriteStage::kStreamingRecovery, 10, &newer, nullptr, Kind::kRefuse},

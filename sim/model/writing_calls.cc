@@ -193,7 +193,12 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Fsync& call) {
 }
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::UpdateBlockForPipeline& call) {
-  FindByBlock(call.block, call.client_name);
+  const Node& file = *FindByBlock(call.block, call.client_name).node;
+  // HDFS refuses such a stream, too.
+  if (finalized() && !file.server.empty() &&
+      call.block.generation_stamp < file.blocks.back().generation_stamp) {
+    throw WithAnyMessage(IOException("an earlier stream"));
+  }
   ns::Block block = call.block;
   block.generation_stamp = state_.next.generation_stamp++;
   return block;

@@ -37,11 +37,11 @@ def open_logs(check, work, cluster):
 def tell(request, cluster):
     """tell(COMMAND) returns the answer of a stock client; see CommandedWriter.java."""
     with spawn(*java("jfs.hadoop.CommandedWriter", getattr(request, "param", "dfs.checksum.type=CRC32")), stdin=PIPE, stdout=PIPE, text=True) as client:
-        def answer(command):
+        def answer(command, outcome="ok"):
             print(cluster.masters, command, file=client.stdin, flush=True)
             line = client.stdout.readline()
-            assert line.startswith("ok "), line
-            return line[3:].strip()
+            assert line.startswith(f"{outcome} "), line
+            return line.removeprefix(outcome).strip()
 
         yield answer
 
@@ -93,6 +93,28 @@ def test_idle_appenders_outlast_a_restart_of_their_pipelines(check, cluster, tel
     tell("die /")
     recover_lease(tell)
     check.that("the recovery of the other is not forced", tell("read /wal") == "aa" and "forced" not in cluster.fs("-fsck", "/").text)
+
+
+@pytest.mark.parametrize("successor", ["idle", "synced elsewhere"])
+def test_a_fenced_stream_cannot_take_over_from_another_of_its_client(check, cluster, tell, successor):
+    cluster.start(masters=1, data_servers=2)
+    cluster.terminate("data-2")
+    for command in "create /wal", "write /wal aa", "close /wal", "append /wal", "move-stream /wal /fenced":
+        tell(command)
+    recover_lease(tell)
+    cluster("start")
+    if successor == "idle":
+        tell("append /wal")
+    else:
+        cluster.terminate("data-1")
+        # The first sync sets the pipeline up, so the masters' length stays behind after the second.
+        for command in "append /wal", "hsync /wal", "sync /wal bb":
+            tell(command)
+        cluster("start")
+    tell("sync /fenced ffff", "error")
+    tell("sync /wal cc")
+    tell("close /wal")
+    check.that("the file has the successor's bytes", tell("read /wal") == ("aacc" if successor == "idle" else "aabbcc"))
 
 
 @pytest.mark.parametrize("flushed", [b"", b"bb"])

@@ -119,6 +119,18 @@ TEST(IdleAppenderTest, ReadersNeedNoPipelineUntilItIsUpdated) {
   EXPECT_EQ(WritersForReader(cluster), "s");
 }
 
+TEST(IdleAppenderTest, AnEarlierStreamOfTheHolderGetsNoStamp) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  cluster.Write("/f");
+  const Block fenced = ReopenFile(&cluster);
+  ASSERT_EQ(cluster.Run(Complete{.path = "/f", .client_name = "a", .last = fenced}).code,
+            Code::kOk);
+  const Block current = ReopenFile(&cluster);
+  EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{fenced, "a"}).code, Code::kBlockNotWritable);
+  EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{current, "a"}).code, Code::kOk);
+}
+
 TEST(IdleAppenderTest, ADataServerReportsThatItHasConnected) {
   Cluster cluster{SetMirror{}};
   cluster.Bind();

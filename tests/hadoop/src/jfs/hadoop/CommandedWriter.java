@@ -54,6 +54,7 @@ public final class CommandedWriter {
       case "append" -> streams.put(path, files.append(path));
       case "write" -> streams.get(path).write(HexFormat.of().parseHex(words[3]));
       case "flush" -> streams.get(path).hflush();
+      case "hsync" -> streams.get(path).hsync();
       case "mkdir" -> files.mkdirs(path);
       case "exists" -> {
         return files.exists(path);
@@ -62,6 +63,7 @@ public final class CommandedWriter {
         streams.get(path).write(HexFormat.of().parseHex(words[3]));
         streams.get(path).hsync();
       }
+      case "move-stream" -> streams.put(new Path(words[3]), streams.remove(path));
       case "close" -> streams.remove(path).close();
       case "delete" -> files.delete(path, true);
       case "die" -> files.getClient().closeAllFilesBeingWritten(true);
