@@ -612,10 +612,10 @@ TEST(OpenBlockTest, APipelineIsFoundWithoutReadingOtherFiles) {
   cluster.Bind();
   for (int i = 0; i < 200; ++i) cluster.Add(cluster.Open("/" + std::to_string(i)));
   const StoreBlock stored = cluster.Write("/f", kInlineBlocks + 1);
-  cluster.Run(Append{"/f", "w", false, 0, "s"});
+  const uint64_t stamp = ReopenFile(&cluster).generation_stamp;
   const auto check = [&](BlockId block, Code code) {
     CommandBatch batch;
-    batch.commands.push_back({1, Superuser(), {}, UpdateBlockForPipeline{{block}, "w"}});
+    batch.commands.push_back({1, Superuser(), {}, UpdateBlockForPipeline{{block, stamp}, "a"}});
     const kv::WatchedView view(&cluster.store());
     kv::WriteBatch rows;
     std::vector<Reply> replies;
