@@ -17,6 +17,13 @@ std::string NameOf(const WriteRequest& request) {
   return absl::StrCat("block ", request.block, " with generation stamp ", request.generation_stamp);
 }
 
+bool HasLostLease(const WriteRequest& request, uint64_t stamp, const ns::BlockState& known) {
+  // The writer of a pipeline knows the block's stamp. A new one proves nothing: until kVersion050,
+  // the masters also give it to an earlier stream of the holder.
+  const uint64_t proven = known.writers.empty() ? stamp : request.generation_stamp;
+  return !known.open || known.recovering || known.block.generation_stamp > proven;
+}
+
 // Plans to go on with the block that the server has.
 WritePlan Continue(const WriteRequest& request, uint64_t stamp, const OpenBlock& open) {
   if (open.generation_stamp > stamp) {
@@ -127,11 +134,7 @@ WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
   }
   if (current && begins) return Refuse(absl::StrCat(NameOf(request), " is being written already"));
   if (current) return Continue(request, stamp, *replica);
-  // The writer of the present pipeline knows its stamp. An earlier one may have got a new stamp,
-  // too.
-  if (known != nullptr && (!known->open || known->recovering ||
-                           known->block.generation_stamp >
-                               (known->writers.empty() ? stamp : request.generation_stamp))) {
+  if (known != nullptr && HasLostLease(request, stamp, *known)) {
     return Refuse(absl::StrCat("the writer of ", NameOf(request), " has lost its lease"));
   }
   if (request.start > 0 &&

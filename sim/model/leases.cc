@@ -35,6 +35,7 @@ void ReferenceNamespace::Execution::Close(Node* file) {
   file->recovering = false;
   file->truncate_last_to.reset();
   file->server.clear();
+  file->append_stamp = 0;
   file->mtime = now_;
 }
 
@@ -161,7 +162,8 @@ ReferenceNamespace::Execution::OpenFile ReferenceNamespace::Execution::FindByBlo
         IsFromLaterMoment(block.generation_stamp, file->blocks.back())) {
       throw WithAnyMessage(IOException("Unexpected BlockUCState"));
     }
-    if (file->holder != holder) throw WithAnyMessage(LeaseExpired("Lease mismatch"));
+    if (file->holder != holder || block.generation_stamp < file->append_stamp)
+      throw WithAnyMessage(LeaseExpired("Lease mismatch"));
     return {names, file};
   }
   throw WithAnyMessage(IOException("does not exist"));

@@ -40,6 +40,7 @@ struct Node {
   std::optional<uint64_t> truncate_last_to;
   // The data server that writes the last block, until it has stored all bytes.
   std::string server;
+  uint64_t append_stamp = 0;  // streams with an older one belong to an earlier lease
   // How often it has become shorter.
   uint64_t cuts = 0;
   // In a snapshot: the store lacked bytes of the last block when it was taken.

@@ -74,6 +74,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Append& call) {
     file.last_block_open = !call.new_block && rest != 0;
     if (file.last_block_open) {
       file.server = WritersOf(call.server, file.replication);
+      if (finalized() && !file.server.empty()) file.append_stamp = last.generation_stamp;
       // What a truncation has removed is still in the object.
       if (last.bytes < last.object.bytes) file.truncate_last_to = last.bytes;
     }
@@ -193,12 +194,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Fsync& call) {
 }
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::UpdateBlockForPipeline& call) {
-  const Node& file = *FindByBlock(call.block, call.client_name).node;
-  // HDFS refuses such a stream, too.
-  if (finalized() && !file.server.empty() &&
-      call.block.generation_stamp < file.blocks.back().generation_stamp) {
-    throw WithAnyMessage(IOException("an earlier stream"));
-  }
+  FindByBlock(call.block, call.client_name);
   ns::Block block = call.block;
   block.generation_stamp = state_.next.generation_stamp++;
   return block;

@@ -482,6 +482,8 @@ void AddTreeRows(RowSamples* rows) {
   rows->Value("entry.features", EntryRecord{FileType::kFile, 0, file});
   file.awaits_appender = true;
   rows->Value("entry.appender", EntryRecord{FileType::kFile, 0, file});
+  file.append_stamp = 1007;
+  rows->Value("entry.append-stamp", EntryRecord{FileType::kFile, 0, file});
   rows->Value("entry.directory", EntryRecord{FileType::kDirectory, 16391});
   DirectoryRecord directory = {16385, "d", 0750, "alice", "staff", kEarlier, kLater, {1, 2, 3, 4}};
   rows->Row("directory", DirectoryKey(16390), directory);

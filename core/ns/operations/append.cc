@@ -84,8 +84,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
     }
     file.open_block_bytes = last->block.bytes;
     file.SetWriter(FirstServers(op.server, file.replication));
-    file.awaits_appender =
-        !file.writer.empty() && last->block.object.exists() && tx->state().HasVersion(kVersion050);
+    if (!file.writer.empty() && tx->state().HasVersion(kVersion050)) {
+      file.awaits_appender = last->block.object.exists();
+      file.append_stamp = last->block.generation_stamp;
+    }
     // The object can still have bytes that a truncation has removed. They must not count as bytes
     // of this writer.
     if (last->block.bytes < last->block.object.bytes &&

@@ -226,6 +226,7 @@ void Close(FileRecord* file, WallMillis now) {
   file->recovering = false;
   file->truncated_block_bytes.reset();
   file->SetWriter("");
+  file->append_stamp = 0;
   file->mtime = now;
 }
 

@@ -122,12 +122,18 @@ TEST(IdleAppenderTest, ReadersNeedNoPipelineUntilItIsUpdated) {
 TEST(IdleAppenderTest, AnEarlierStreamOfTheHolderGetsNoStamp) {
   Cluster cluster{SetMirror{}};
   cluster.Bind();
-  cluster.Write("/f");
+  StoreBlock stored = cluster.Write("/f");
   const Block fenced = ReopenFile(&cluster);
   ASSERT_EQ(cluster.Run(Complete{.path = "/f", .client_name = "a", .last = fenced}).code,
             Code::kOk);
   const Block current = ReopenFile(&cluster);
-  EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{fenced, "a"}).code, Code::kBlockNotWritable);
+  EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{fenced, "a"}).code, Code::kBlockOfOtherHolder);
+  // A pipeline can end with a stamp that its writer does not use yet.
+  stored.generation_stamp = stored.object.stamp =
+      std::get<Block>(cluster.Run(UpdateBlockForPipeline{current, "a"}).value).generation_stamp;
+  ASSERT_EQ(cluster.Run(stored).code, Code::kOk);
+  cluster.Reopen();
+  EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{fenced, "a"}).code, Code::kBlockOfOtherHolder);
   EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{current, "a"}).code, Code::kOk);
 }
 

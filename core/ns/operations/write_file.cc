@@ -185,7 +185,7 @@ absl::StatusOr<std::optional<Reply>> FindByBlock(Transaction* tx, const CallCont
   if (record.recovering || IsUnknownWriter(tx, wanted.generation_stamp, last->block)) {
     return Refuse(Code::kBlockNotWritable, {BlockText(wanted)});
   }
-  if (record.holder != client) {
+  if (record.holder != client || wanted.generation_stamp < record.append_stamp) {
     return Refuse(Code::kBlockOfOtherHolder, {BlockText(wanted), client});
   }
   *at = *std::move(file);
@@ -200,13 +200,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
   FileAt at;
   StoredBlock stored;
   JFS_RETURN_IF_REFUSED(FindByBlock(tx, call, op.client_name, op.block, &at, &stored));
-  // The holder's name does not tell its streams apart. One that has lost the file to a later append
-  // must not outrank that with a new stamp. Only the end of a pipeline raises the block's stamp
-  // behind its writer's back.
-  if (op.block.generation_stamp < stored.block.generation_stamp &&
-      !at.file->record.file.writer.empty() && tx->state().HasVersion(kVersion050)) {
-    return Refuse(Code::kBlockNotWritable, {BlockText(op.block)});
-  }
   // This only gives out the new stamp. updatePipeline then puts it on the block.
   Block block = op.block;
   block.generation_stamp = tx->NewGenerationStamp();

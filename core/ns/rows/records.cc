@@ -34,12 +34,13 @@ constexpr uint64_t kHasSnapshots = 4096;     // directories
 constexpr uint64_t kHasExtraLevels = 8192;   // directories
 constexpr uint64_t kHasOrigins = 16384;      // files
 constexpr uint64_t kAwaitsAppender = 32768;  // files
+constexpr uint64_t kHasAppendStamp = 65536;  // files
 constexpr uint64_t kDirectoryFeatures = kHasExtraLevels | kHasPolicy | kHasTypeQuotas | kHasAcl |
                                         kHasXAttrs | kHasNameQuota | kHasSpaceQuota | kHasTrace |
                                         kHasSnapshots;
 constexpr uint64_t kFileFeatures = kHasAcl | kHasXAttrs | kHasOpenBlock | kIsRecovering |
                                    kHasTruncation | kHasWriter | kHasObjects | kHasPolicy |
-                                   kHasTrace | kHasOrigins | kAwaitsAppender;
+                                   kHasTrace | kHasOrigins | kAwaitsAppender | kHasAppendStamp;
 
 constexpr uint64_t kRowSeed = 0x6a66732d726f77;
 
@@ -215,6 +216,7 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
   bits |= Bit(file.truncated_block_bytes.has_value(), kHasTruncation);
   bits |= Bit(!file.writer.empty(), kHasWriter);
   bits |= Bit(file.awaits_appender, kAwaitsAppender);
+  bits |= Bit(file.append_stamp != 0, kHasAppendStamp);
   bits |= Bit(HasObjects(file), kHasObjects);
   bits |= Bit(HasOrigins(file), kHasOrigins);
   bits |= Bit(file.trace != SnapshotTrace(), kHasTrace);
@@ -227,6 +229,7 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
   if ((bits & kHasOpenBlock) != 0) out.Varint(*file.open_block_bytes);
   if ((bits & kHasTruncation) != 0) out.Varint(*file.truncated_block_bytes);
   if ((bits & kHasWriter) != 0) out.Bytes(file.writer);
+  if ((bits & kHasAppendStamp) != 0) out.Varint(file.append_stamp);
 }
 
 // Returns the bits, which also say what follows the inline blocks.
@@ -242,6 +245,10 @@ uint64_t GetFeatures(Decoder& in, FileRecord* file) {
   if ((bits & kHasWriter) != 0) {
     file->writer = std::string(in.Bytes());
     if (file->writer.empty()) in.Fail();
+  }
+  if ((bits & kHasAppendStamp) != 0) {
+    file->append_stamp = in.Varint();
+    if (file->append_stamp == 0) in.Fail();
   }
   file->recovering = (bits & kIsRecovering) != 0;
   file->awaits_appender = (bits & kAwaitsAppender) != 0;

@@ -44,6 +44,9 @@ struct FileRecord {
   std::string writer;
   // They cannot have any so far: the file was opened for an append, and BeginAppend is due.
   bool awaits_appender = false;
+  // The stamp that the present append gave to the last block, or 0. A stream with an older one has
+  // lost the file, even if it has the name of the holder.
+  uint64_t append_stamp = 0;
   // The file waits until data servers agree on the last block. Its holder is a name that belongs to
   // the master.
   bool recovering = false;
