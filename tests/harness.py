@@ -90,6 +90,12 @@ def wait_for(what, condition, seconds=300, pause=0.1):
     return processes.wait_until(f"timed out waiting for {what}", [], seconds, lambda: condition() or None, pause)
 
 
+def read_metric(port, name, host="127.0.0.1"):
+    """Returns a server's samples whose line begins with the regular expression `name`, or none if it does not answer."""
+    lines = run("curl", "-sf", "--noproxy", "*", f"http://{host}:{port}/metrics").out.splitlines()
+    return [float(line.split()[-1]) for line in lines if re.match(name, line)]
+
+
 def finalize_upgrade(dfsadmin):
     """Returns the Result of `dfsadmin("-finalizeUpgrade")`, which is repeated only while a new leader waits for heartbeats."""
     def attempt():
@@ -259,10 +265,15 @@ class Cluster:
 
         A server publishes them once a second, so wait for a value that has just changed.
         """
-        url = f"http://127.0.0.1:{LocalDataServers(self.files, '').http_port(number)}/metrics"
-        samples = [float(line.split()[-1]) for line in run("curl", "-sSf", "--noproxy", "*", url).must().splitlines() if re.match(name, line)]
-        assert samples, f"there is no metric {name}"
+        samples = read_metric(LocalDataServers(self.files, "").http_port(number), name)
+        assert samples, f"there is no metric {name}, or the server is down"
         return sum(samples)
+
+    def wait_for_position_marker(self):
+        """Waits until a block store in the cluster's directory is a witness of the leader's present position."""
+        position = int(self.leader()["position"].partition(":")[2])
+        markers = lambda: [int(path.name.split("x")[2]) for path in self.directory.glob("blocks/**/position/*")]
+        wait_for("the position marker", lambda: max(markers(), default=0) >= position)
 
     def data_port(self, number, kind="rpc"):
         return re.search(rf"storage.{kind}.port=(\d+)", self.configurations(f"data-{number}")[0].read_text())[1]

@@ -32,12 +32,10 @@ def test_rollback(check, work, cluster, witness):
         shutil.copytree(disk, work / disk.name, ignore=shutil.ignore_patterns("PLACE"))
     cluster("start")
     cluster.fs("-mkdir", *(f"/lost{number}" for number in range(100))).must()
-    position = int(cluster.leader()["position"].partition(":")[2])
     if witness == "mirror":
         cluster.wait_for_synced(120)
     elif has_data:
-        markers = lambda: [int(path.name.split("x")[2]) for path in cluster.directory.glob("blocks/**/position/*")]
-        wait_for("the position marker", lambda: max(markers(), default=0) >= position)
+        cluster.wait_for_position_marker()
     if witness == "store":
         cluster("kill-data", 1)
     elif witness == "data server":

@@ -10,7 +10,7 @@ import socket
 import subprocess
 
 import pytest
-from harness import ROOT, java, run, spawn, wait_for
+from harness import ROOT, java, read_metric, run, spawn, wait_for
 from local_cluster import OtsMock
 from master_pool import HOSTS, MasterPool, steady_load
 from processes import Daemon
@@ -157,7 +157,7 @@ def test_refusals_abort_and_learners(check, request, work, pool, superuser):
     site = pool.jindo("jfs", "-listMasters", "--hdfs-site").must()
     reader = [*settings_on_page("ObserverReadProxyProvider"), "dfs.client.failover.random.order=true"]
     wait_for("a read at the learner", lambda: stock_shell(work, with_properties(site, reader), "-ls", *["hdfs://test/a"] * 5).ok and
-             re.search(r"^jfs_follower_reads_served\S* [1-9]", fetch(pool, "e", "/metrics"), re.M), 300)
+             sum(read_metric(pool.port + 4, "jfs_follower_reads_served", HOSTS["e"])), 300)
 
     (work / "hosts").write_text("".join(f"{HOSTS[name]} masters.example.com\n" for name in pool.members) + f"127.0.0.1 {os.uname().nodename}\n")
     by_name = [line.replace(":8101", f":{pool.port + 1}") for line in settings_on_page("resolve-needed")]

@@ -6,7 +6,6 @@
 import contextlib
 import json
 import os
-import re
 import shutil
 import signal
 import socket
@@ -15,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from subprocess import PIPE
 
 import pytest
-from harness import DFSADMIN, SUPERUSER, java, random_file, run, spawn, wait_for
+from harness import DFSADMIN, SUPERUSER, java, random_file, read_metric, run, spawn, wait_for
 
 
 @contextlib.contextmanager
@@ -117,6 +116,27 @@ def test_a_fenced_stream_cannot_take_over_from_another_of_its_client(check, clus
     check.that("the file has the successor's bytes", tell("read /wal") == ("aacc" if successor == "idle" else "aabbcc"))
 
 
+def test_a_rollback_does_not_hide_what_an_appender_has_synced(check, work, cluster, tell):
+    cluster.start(masters=1, data_servers=1, data_settings=["storage.gc.interval-seconds=1"])
+    for command in "create /wal", "write /wal aa", "close /wal", "append /wal":
+        tell(command)
+    disk = cluster.directory / "master-1"
+    cluster("kill", 1)
+    shutil.copytree(disk, work / "copy", ignore=shutil.ignore_patterns("PLACE"))
+    cluster("start")
+    tell("sync /wal bb")
+    cluster.wait_for_position_marker()
+    cluster("kill", 1)
+    shutil.rmtree(disk)
+    shutil.copytree(work / "copy", disk)
+    cluster.files.masters()[0].start()
+    wait_for("safe mode", lambda: "were rolled back" in (cluster.directory / "log/master-1.log").read_text())
+    check.that("a reader gets the synced byte", tell("read /wal") == "aabb")
+    cluster("kill-data", 1)
+    cluster("start")
+    check.that("or an error, once the server has restarted", not cluster.fs("-cat", "/wal").ok)
+
+
 @pytest.mark.parametrize("flushed", [b"", b"bb"])
 def test_the_shell_appends_across_a_restart(check, cluster, tell, flushed):
     cluster.start(masters=1, data_servers=2)
@@ -141,12 +161,11 @@ def test_a_reader_waits_for_the_servers_of_a_restarted_master(check, cluster, te
     os.kill(server, signal.SIGSTOP)
     cluster("kill", 1)
     cluster.files.masters()[0].start()
-    metrics = f"http://127.0.0.1:{cluster.files.setting('namespace.http.port')}/metrics"
+    port = cluster.files.setting("namespace.http.port")
     with ThreadPoolExecutor() as pool:
         read = pool.submit(tell, "read /wal")
         try:
-            wait_for("a refusal", lambda: re.search(r'^jfs_method_errors\S*"getBlockLocations"\S* [1-9]',
-                                                    run("curl", "-s", "--noproxy", "*", metrics).out, re.M))
+            wait_for("a refusal", lambda: sum(read_metric(port, r'jfs_method_errors\S*"getBlockLocations"')))
         finally:
             os.kill(server, signal.SIGCONT)
     check.that("the open file", read.result() == "aa")

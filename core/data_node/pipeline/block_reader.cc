@@ -41,13 +41,14 @@ absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_
 // Returns the length of an open file's last block, if the masters know that no replica has more.
 // Go's client asks for it although the locations say that the block is complete.
 std::optional<uint64_t> FindStoredLength(const Context& context, ns::BlockId block,
-                                         uint64_t generation_stamp) {
+                                         uint64_t generation_stamp, bool has_replica) {
   const absl::StatusOr<ns::BlockState> known = context.masters->FindBlock(/*file=*/0, block);
   if (!known.ok() || !known->block.object.exists() ||
-      known->block.generation_stamp != generation_stamp ||
-      !(known->writers.empty() || known->awaits_appender))
+      known->block.generation_stamp != generation_stamp)
     return std::nullopt;
-  return known->stored_bytes();
+  // A replica shows that the appender has come, whatever masters say that were rolled back.
+  const bool is_whole = known->writers.empty() || (known->awaits_appender && !has_replica);
+  return is_whole ? std::optional(known->stored_bytes()) : std::nullopt;
 }
 
 absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken& token,
@@ -128,7 +129,8 @@ absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block
     if (known_bytes > 0) return known_bytes;
     return absl::NotFoundError(Concat("Block ", block, " is not here"));
   }
-  if (const auto stored = FindStoredLength(context, block, generation_stamp)) return *stored;
+  if (const auto stored = FindStoredLength(context, block, generation_stamp, found->has_value()))
+    return *stored;
   return absl::UnavailableError(
       Concat("This data server has restarted, and does not know the length of block ", block,
              ". If its writer has died, recover the lease of the file"));

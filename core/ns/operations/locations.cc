@@ -65,7 +65,9 @@ absl::Status ResolveCapture(const kv::View& live, const FileRecord& file, Block*
 
 // Returns whether readers have to ask the servers of the pipeline, if there is one.
 bool NeedsPipeline(const State& state, const Resolved& at, const BlockLocations& locations) {
-  return !at.snapshot && locations.last_block.has_value() &&
+  if (at.snapshot || !locations.last_block.has_value()) return false;
+  // Masters that were rolled back enter safe mode. They may have forgotten that the appender came.
+  return state.counters.safe_mode ||
          !AwaitsAppender(state, at.file->record.file, *locations.last_block);
 }
 

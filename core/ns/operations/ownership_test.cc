@@ -137,6 +137,15 @@ TEST(IdleAppenderTest, AnEarlierStreamOfTheHolderGetsNoStamp) {
   EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{current, "a"}).code, Code::kOk);
 }
 
+TEST(IdleAppenderTest, ReadersAskThePipelineInSafeMode) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  cluster.Write("/f");
+  ReopenFile(&cluster);
+  cluster.Run(SetSafeMode{true});
+  EXPECT_EQ(WritersForReader(cluster), "s");
+}
+
 TEST(IdleAppenderTest, ADataServerReportsThatItHasConnected) {
   Cluster cluster{SetMirror{}};
   cluster.Bind();
