@@ -38,7 +38,7 @@ BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::stri
       sent_(base_) {}
 
 absl::Status BlockStreamer::Run() {
-  site_->oracle->OnSending(job_.block.id, job_.holder, job_.bytes);
+  site_->oracle->OnSending(job_.block.id, job_.stream, job_.bytes);
   if (job_.appends) {
     if (job_.block.generation_stamp % 3 != 0 || !AppendAsGo())
       JFS_RETURN_IF_ERROR(Recover(WriteStage::kAppend));
@@ -138,7 +138,7 @@ absl::Status BlockStreamer::Recover(WriteStage stage) {
           ->Do(ns::UpdatePipeline{job_.holder, before, job_.block, ns::ServerList(job_.servers)})
           .status());
   for (const std::string& server : std::exchange(joined_, {})) {
-    site_->oracle->OnJoined(job_.block.id, job_.holder, server);
+    site_->oracle->OnJoined(job_.block.id, job_.stream, server);
   }
   return absl::OkStatus();
 }
@@ -204,7 +204,7 @@ blocks::Packet BlockStreamer::NextPacket(uint64_t* offset, std::string* bytes) {
   if (dice_->Percent(30)) *offset = chunk + blocks::kChunkBytes;
   *offset = std::min(job_.bytes, *offset);
   sent_ = std::max(sent_, *offset);
-  *bytes = BlockContent(job_.block.id, job_.holder, begin, *offset - begin);
+  *bytes = BlockContent(job_.block.id, job_.stream, begin, *offset - begin);
   // WebHDFS leaves the checksums to the server.
   if (job_.block.id % 8 != 0 || site_->world->faults().Has(FaultKind::kNetCorrupt))
     *bytes += blocks::SumsOf({}, *bytes);
@@ -290,10 +290,10 @@ bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
     job_.block.bytes = packet.offset + packet.data.size();
     if (site_->world->tracing()) {
       site_->world->Trace(
-          "cli", Concat(job_.holder, ": ", job_.block.bytes, " bytes of block ", job_.block.id,
+          "cli", Concat(job_.stream, ": ", job_.block.bytes, " bytes of block ", job_.block.id,
                         " are ", packet.sync ? "synced" : "flushed"));
     }
-    site_->oracle->OnAcknowledged(job_.block.id, job_.holder, job_.block.bytes, packet.sync,
+    site_->oracle->OnAcknowledged(job_.block.id, job_.stream, job_.block.bytes, packet.sync,
                                   job_.servers, since_);
   }
   if (site_->snapshots && !packets.empty() && !packets.back().last)

@@ -26,6 +26,7 @@ class BlockStreamer {
  public:
   struct Job {
     std::string holder;
+    std::string stream = {};  // for the oracle; see NameAppender
     ns::InodeId file = 0;
     ns::Block block;
     blocks::BlockToken token;

@@ -13,9 +13,13 @@
 
 namespace jfs::sim {
 
-std::string BlockContent(ns::BlockId block, const std::string& holder, uint64_t offset,
+std::string NameAppender(const std::string& holder, const ns::Block& block) {
+  return Concat(holder, "@", block.generation_stamp);
+}
+
+std::string BlockContent(ns::BlockId block, const std::string& stream, uint64_t offset,
                          uint64_t bytes) {
-  const uint64_t salt = HashCombine(Hash64(holder), block);
+  const uint64_t salt = HashCombine(Hash64(stream), block);
   std::string content;
   Encoder out(&content);
   for (uint64_t at = offset / 8 * 8; at < offset + bytes; at += 8) out.U64(HashCombine(salt, at));
@@ -45,7 +49,8 @@ void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& r
                       [&](const ns::Append& op) {
                         const auto& point = std::get<ns::AppendPoint>(reply.value);
                         if (point.last_block && !op.new_block)
-                          Open(point.status.id, *point.last_block, op.client_name);
+                          Open(point.status.id, *point.last_block,
+                               NameAppender(op.client_name, *point.last_block));
                       },
                       [&](const ns::UpdatePipeline& op) {
                         if (!op.server.empty()) KeepOnly(op.new_block.id, ns::ServersIn(op.server));
@@ -65,12 +70,12 @@ void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& r
              operation);
 }
 
-void ContentOracle::Open(ns::InodeId file, const ns::Block& block, const std::string& holder) {
+void ContentOracle::Open(ns::InodeId file, const ns::Block& block, const std::string& stream) {
   std::vector<Epoch>& epochs = epochs_[block.id];
-  if (!epochs.empty() && epochs.back().holder == holder) return;
+  if (!epochs.empty() && epochs.back().stream == stream) return;
   // Clients without contents claim lengths that no object has.
   Epoch next{
-      .holder = holder, .file = file, .opened = Now(), .base = block.bytes, .unknown = block.bytes};
+      .stream = stream, .file = file, .opened = Now(), .base = block.bytes, .unknown = block.bytes};
   if (!epochs.empty() && epochs.back().content.size() >= block.bytes) {
     next.content = epochs.back().content;
     next.unknown = std::min(block.bytes, epochs.back().unknown);
@@ -103,7 +108,7 @@ void ContentOracle::End(ns::BlockId block, const ns::Object& object, bool forced
     if (object.bytes < std::max(epoch.base, epoch.resumed_at) || !Matches(epoch, content) ||
         (whole_known && Crc32c(content) != object.crc32c)) {
       Violate("blocks", Concat("block ", block, " is stored with ", object.bytes,
-                               " bytes that are not those of ", epoch.holder));
+                               " bytes that are not those of ", epoch.stream));
     }
   }
   if (object.start > 0) probes_->Hit(Probe::kExtentsAdded);
@@ -142,21 +147,21 @@ void ContentOracle::CheckReport(const std::string& server,
 
 // ---- Writers ----
 
-ContentOracle::Epoch* ContentOracle::Find(ns::BlockId block, const std::string& holder) {
+ContentOracle::Epoch* ContentOracle::Find(ns::BlockId block, const std::string& stream) {
   std::vector<Epoch>& epochs = epochs_.at(block);
   return &*std::find_if(epochs.rbegin(), epochs.rend(),
-                        [&](const Epoch& one) { return one.holder == holder; });
+                        [&](const Epoch& one) { return one.stream == stream; });
 }
 
-void ContentOracle::OnSending(ns::BlockId block, const std::string& holder, uint64_t bytes) {
-  std::string& content = Find(block, holder)->content;
-  content += BlockContent(block, holder, content.size(), bytes - content.size());
+void ContentOracle::OnSending(ns::BlockId block, const std::string& stream, uint64_t bytes) {
+  std::string& content = Find(block, stream)->content;
+  content += BlockContent(block, stream, content.size(), bytes - content.size());
 }
 
-void ContentOracle::OnAcknowledged(ns::BlockId block, const std::string& holder, uint64_t bytes,
+void ContentOracle::OnAcknowledged(ns::BlockId block, const std::string& stream, uint64_t bytes,
                                    bool synced, const std::vector<std::string>& servers,
                                    Tick since) {
-  Epoch& epoch = *Find(block, holder);
+  Epoch& epoch = *Find(block, stream);
   epoch.flushed[Now()] = bytes;
   epoch.last_ack = world_->now();
   epoch.flushed_on.clear();
@@ -168,9 +173,9 @@ void ContentOracle::OnAcknowledged(ns::BlockId block, const std::string& holder,
   CheckKept(block, epoch);
 }
 
-void ContentOracle::OnJoined(ns::BlockId block, const std::string& holder,
+void ContentOracle::OnJoined(ns::BlockId block, const std::string& stream,
                              const std::string& server) {
-  Epoch& epoch = *Find(block, holder);
+  Epoch& epoch = *Find(block, stream);
   if (!epoch.ended.has_value()) epoch.synced_on.insert(server);
 }
 
@@ -235,7 +240,7 @@ void ContentOracle::CheckBytes(ns::BlockId block, std::string_view bytes, Tick s
     if (unexplained.empty() && WasReshaped(start)) return;
     if (epoch->opened >= start) continue;
     Violate("reader", Concat("a reader gets ", bytes.size(), " bytes of block ", block,
-                             " that are not those of ", epoch->holder, " or a later writer"));
+                             " that are not those of ", epoch->stream, " or a later writer"));
   }
   // The reader may have the version that an earlier cluster has written.
 }

@@ -20,9 +20,13 @@
 
 namespace jfs::sim {
 
-// Returns the bytes that the holder of a lease writes into a block. Those of two holders differ, so
-// that bytes from before a truncation do not pass for those of a later append.
-std::string BlockContent(ns::BlockId block, const std::string& holder, uint64_t offset,
+// Names the stream that appends to a block, which it got with this stamp. A client may append again
+// after it has lost its lease. The stream of a new block has the name of the holder.
+std::string NameAppender(const std::string& holder, const ns::Block& block);
+
+// Returns the bytes that a stream writes into a block. Those of two streams differ, so that bytes
+// from before a truncation do not pass for those of a later append.
+std::string BlockContent(ns::BlockId block, const std::string& stream, uint64_t offset,
                          uint64_t bytes);
 
 // Checks HDFS's guarantees for the contents of one cluster, from what its clients have sent and
@@ -56,17 +60,17 @@ class ContentOracle {
 
   // ---- Writers ----
 
-  // The holder is about to fill the block up to `bytes` bytes.
-  void OnSending(ns::BlockId block, const std::string& holder, uint64_t bytes);
+  // The stream is about to fill the block up to `bytes` bytes.
+  void OnSending(ns::BlockId block, const std::string& stream, uint64_t bytes);
   // `servers` have acknowledged `bytes` bytes in a pipeline that was begun at `since`.
-  void OnAcknowledged(ns::BlockId block, const std::string& holder, uint64_t bytes, bool synced,
+  void OnAcknowledged(ns::BlockId block, const std::string& stream, uint64_t bytes, bool synced,
                       const std::vector<std::string>& servers, Tick since);
   // A server is asked to write the block, as the target of a transfer or as part of a pipeline.
   void OnRequested(ns::BlockId block, const std::string& server, bool transfer) {
     if (!requested_.emplace(server, block).second && transfer) returned_.emplace(server, block);
   }
   // A server has got a replica, and the masters know that.
-  void OnJoined(ns::BlockId block, const std::string& holder, const std::string& server);
+  void OnJoined(ns::BlockId block, const std::string& stream, const std::string& server);
 
   // ---- Readers that have started at `start` ----
 
@@ -98,9 +102,9 @@ class ContentOracle {
   const std::vector<blocks::ObjectId>& reported() const { return reported_; }
 
  private:
-  // The time in which one holder writes a block.
+  // The time in which one stream writes a block.
   struct Epoch {
-    std::string holder;
+    std::string stream;
     ns::InodeId file = 0;
     Tick opened = 0;
     uint64_t base = 0;     // bytes that the block had before
@@ -116,10 +120,10 @@ class ContentOracle {
     uint64_t resumed_at = 0;  // bytes that were stored when the writer went on
   };
 
-  void Open(ns::InodeId file, const ns::Block& block, const std::string& holder);
+  void Open(ns::InodeId file, const ns::Block& block, const std::string& stream);
   void End(ns::BlockId block, const ns::Object& object, bool forced);
   void KeepOnly(ns::BlockId block, const std::vector<std::string>& servers);
-  Epoch* Find(ns::BlockId block, const std::string& holder);
+  Epoch* Find(ns::BlockId block, const std::string& stream);
   // Returns how many acknowledged bytes a server must still have.
   uint64_t OwedBy(const std::string& server, ns::BlockId block, const Epoch& epoch) const;
   // Returns whether the block lacks bytes that a server has. Violates unless it was forced to.

@@ -57,6 +57,7 @@ absl::Status ContentWriter::GrowLikeALog(const std::string& path) {
     }
     JFS_RETURN_IF_ERROR(Append(path, /*new_block=*/false));
     if (last_.has_value()) {
+      if (LosesRenewals()) return AppendAgain();
       JFS_RETURN_IF_ERROR(left == 1 ? FillSomehow(/*own_file=*/true)
                                     : Fill(last_->bytes + dice_.Between(1, 1500), true, false));
     }
@@ -78,6 +79,7 @@ absl::Status ContentWriter::WriteFile(const std::string& path, bool appends, boo
     JFS_RETURN_IF_ERROR(Append(path, new_block));
     if (dice_.Percent(own_file ? 25 : 10)) return silent;
     if (last_.has_value() && !new_block) {
+      if (LosesRenewals()) return AppendAgain();
       JFS_RETURN_IF_ERROR(FillSomehow(own_file));
       if (own_file) blocks = 0;
     }
@@ -97,6 +99,29 @@ absl::Status ContentWriter::WriteFile(const std::string& path, bool appends, boo
     if (!absl::IsAborted(filled)) JFS_RETURN_IF_ERROR(filled);
   }
   return dice_.Percent(5) ? silent : Complete();
+}
+
+bool ContentWriter::LosesRenewals() const {
+  return site_->world->Fault(FaultKind::kNetDrop, DecisionKey::Of(5401, number_, files_), {1, 3});
+}
+
+// The client's lease is recovered, and it opens the file again. Its first stream does not know.
+absl::Status ContentWriter::AppendAgain() {
+  BlockStreamer::Job fenced = job_;
+  fenced.block = *last_;
+  fenced.bytes = last_->bytes + dice_.Between(1, 1500);
+  (void)site_->masters->Do(ns::RecoverLease{path_, "recoverer"});
+  Sleep(dice_.Between(kSecond, 3 * kSecond));
+  JFS_RETURN_IF_ERROR(Reopen(/*new_block=*/false));
+  const bool idle = dice_.Percent(30) || !last_.has_value();
+  if (!idle)
+    JFS_RETURN_IF_ERROR(Fill(last_->bytes + dice_.Between(0, 1500), dice_.Percent(50), false));
+  if (!fenced.servers.empty()) {
+    std::set<std::string> excluded;
+    BlockStreamer(site_, &dice_, fenced, &excluded).Run().IgnoreError();
+    site_->probes->Hit(Probe::kFencedStreams);
+  }
+  return stored_ ? Complete() : absl::CancelledError("the writer falls silent");
 }
 
 absl::Status ContentWriter::FillSomehow(bool own_file) {
@@ -148,6 +173,7 @@ void ContentWriter::Begin(const std::string& path) {
 void ContentWriter::Adopt(const MasterGroup::Answer& answer, const ns::Block& block) {
   before_ = std::exchange(last_, block);
   stored_ = false;
+  job_.stream = job_.appends ? NameAppender(job_.holder, block) : job_.holder;
   job_.token = answer.manager->MakeToken(1, job_.file, block, /*open=*/true);
   job_.servers = ns::ServersIn(answer.reply.server);
   unreachable_ = std::ranges::any_of(job_.servers, [&](const std::string& id) {
@@ -175,11 +201,16 @@ absl::Status ContentWriter::Create(const std::string& path, uint32_t replication
 
 absl::Status ContentWriter::Append(const std::string& path, bool new_block) {
   Begin(path);
+  return Reopen(new_block);
+}
+
+absl::Status ContentWriter::Reopen(bool new_block) {
+  last_.reset();
   const uint64_t turn = dice_.Between(0, 999);
   const auto answer = site_->masters->Ask([&](auto& manager) -> absl::StatusOr<MasterGroup::Plan> {
     const std::string servers = manager.ChoosePipeline({}, turn, {});
     if (servers.empty()) return absl::UnavailableError("no data server is alive");
-    return ns::Append{path, job_.holder, new_block, 0, servers};
+    return ns::Append{path_, job_.holder, new_block, 0, servers};
   });
   JFS_ASSIGN_OR_RETURN(const auto point, MasterGroup::ValueOf<ns::AppendPoint>(answer));
   job_.file = point.status.id;

@@ -50,9 +50,12 @@ class ContentWriter {
   absl::Status GrowLikeALog(const std::string& path);
   bool Exists(const std::string& path) const;
   absl::Status WriteFile(const std::string& path, bool appends, bool own_file);
+  bool LosesRenewals() const;
+  absl::Status AppendAgain();
   absl::Status FillSomehow(bool own_file);
   void StrikePipeline();
   void Begin(const std::string& path);
+  absl::Status Reopen(bool new_block);
   void Adopt(const MasterGroup::Answer& answer, const ns::Block& block);
   void CheckStored(const absl::StatusOr<MasterGroup::Answer>& answer) const;
 

@@ -104,10 +104,12 @@ bool MustReach(const RunOptions& run, Probe probe) {
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
            among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,
-                  kRollingRestarts, kCapturesRead});
+                  kRollingRestarts, kCapturesRead, kFencedStreams});
   }
-  // Only the tier pipeline has these.
-  if (probe == Probe::kRollingRestarts || probe == Probe::kCapturesRead) return false;
+  // Only the tier pipeline has these, or has them often.
+  if (probe == Probe::kRollingRestarts || probe == Probe::kCapturesRead ||
+      probe == Probe::kFencedStreams)
+    return false;
   if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;

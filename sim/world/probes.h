@@ -179,6 +179,7 @@ namespace jfs::sim {
   X(kWritersReplaced, "writers replaced by another one")                \
   X(kBlocksStored, "blocks stored")                                     \
   X(kBlocksRecovered, "block recoveries ended")                         \
+  X(kFencedStreams, "streams that met a later append of their client")  \
   X(kStoresRefused, "blocks of replaced writers refused")               \
   X(kBlocksRead, "blocks read")                                         \
   X(kCapturesRead, "open files read in a snapshot")                     \
