@@ -172,7 +172,10 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
   const Names names = FindForServer(call.file_id, call.block, call.object, /*recovering=*/false);
   Node file = *Find(root(), names);
   const ns::Block& last = file.blocks.back();
-  const bool shortens = call.object.bytes < last.bytes && call.object.bytes < last.object.bytes;
+  const bool was_cut =
+      finalized() && call.object.bytes >= file.truncate_last_to.value_or(UINT64_MAX);
+  const bool shortens =
+      call.object.bytes < last.bytes && call.object.bytes < last.object.bytes && !was_cut;
   if (call.generation_stamp < last.generation_stamp || shortens ||
       IsFromLaterMoment(call.generation_stamp, last) || !AddExtent(call.object, &file)) {
     RefuseLate(call.file_id, call.block, call.object);

@@ -137,6 +137,20 @@ TEST(IdleAppenderTest, AnEarlierStreamOfTheHolderGetsNoStamp) {
   EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{current, "a"}).code, Code::kOk);
 }
 
+TEST(IdleAppenderTest, TheLengthOfAnEarlierStreamDoesNotKeepItFromClosing) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  const InodeId file = cluster.Write("/f").file_id;
+  ASSERT_EQ(cluster.Run(Truncate{"/f", 2, "t"}).value, Value(Truth{true}));
+  Block block = ReopenFile(&cluster);
+  ASSERT_EQ(cluster.Run(Fsync{"/f", "a", file, 5}).code, Code::kOk);
+  block.bytes = 3;
+  EXPECT_EQ(
+      cluster.Run(StoreBlock{file, block.id, block.generation_stamp, cluster.NewObject(3)}).code,
+      Code::kOk);
+  EXPECT_EQ(cluster.Run(Complete{"/f", "a", file, block}).value, Value(Truth{true}));
+}
+
 TEST(IdleAppenderTest, ReadersAskThePipelineInSafeMode) {
   Cluster cluster{SetMirror{}};
   cluster.Bind();

@@ -195,10 +195,10 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   }
   if (IsUnknownWriter(tx, op.generation_stamp, last.block)) return RefuseLate(tx, op);
   // Data servers begin a block without asking, so an appender could have it begun again.
-  if (op.object.bytes < std::min(last.block.bytes, last.block.object.bytes)) {
-    return RefuseLate(tx, op);
-  }
   FileRecord file = at.file->record.file;
+  const uint64_t stored =
+      tx->state().HasVersion(kVersion050) ? StoredBytes(file, last.block) : last.block.object.bytes;
+  if (op.object.bytes < std::min(last.block.bytes, stored)) return RefuseLate(tx, op);
   if (!Continues(op.object, file, last.block)) return RefuseLate(tx, op);
   if (!op.contents.empty() && op.object.exists()) {
     tx->state().pending_objects.Insert({op.block, op.object.stamp}, {op.object.volume, op.contents},
