@@ -16,6 +16,8 @@ namespace {
 constexpr size_t kMostQueuedSuspects = 1'000;
 // While a recovery is under way, the server polls so many times as often.
 constexpr Duration kHurry = 10;
+// In poll intervals. After so long, a block recovery may have gone on without this server.
+constexpr Duration kPollsOfSilence = 5;
 
 constexpr Duration kAbortInterval = 6 * (3600 * kSecond);
 // Servers that maintain no volume together check the stores about as often as so many would.
@@ -245,6 +247,7 @@ absl::Status DataNode::Refresh() {
 
 absl::Status DataNode::PollMasters() {
   if (!volumes_->ready().ok()) return absl::OkStatus();
+  const Micros began = context_.env->Now();
   ns::InodeId after = 0;
   do {
     MasterState master_state;
@@ -252,7 +255,7 @@ absl::Status DataNode::PollMasters() {
         const Tasks tasks,
         masters_.Ask<Tasks>(Poll{id_, after, recovery_.ReportsAfter(after)}, &master_state));
     // Other masters have taken the address, and the volumes have not noticed it yet.
-    if (master_state.cluster() != volumes_->self()) break;
+    if (master_state.cluster() != volumes_->self()) return absl::OkStatus();
     for (const Tasks::Claim& claim : tasks.claims) {
       JFS_RETURN_IF_ERROR(volumes_->Claim(master_state.cluster(), claim));
     }
@@ -265,6 +268,9 @@ absl::Status DataNode::PollMasters() {
     maintained_ = tasks.maintained;
     other_servers_ = tasks.other_servers;
   } while (after != 0 && !tasks_.stopped());
+  if (began > polled_ + kPollsOfSilence * context_.options.poll_interval)
+    JFS_RETURN_IF_ERROR(DropFencedWriters(context_));
+  polled_ = began;
   return absl::OkStatus();
 }
 

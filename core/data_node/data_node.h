@@ -86,6 +86,7 @@ class DataNode {
   Schedules orphan_searches_, upload_aborts_;
   Scrubber scrubber_;
   // See ReplicaMap::BeginAt. Only for Refresh.
+  Micros polled_;  // when the last complete PollMasters began
   Owner begun_for_;
   uint64_t begun_at_ = UINT64_MAX;
   const std::unique_ptr<Monitor> monitor_;  // guards all below

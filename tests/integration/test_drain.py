@@ -39,7 +39,7 @@ def tell(request, cluster):
         def answer(command, outcome="ok"):
             print(cluster.masters, command, file=client.stdin, flush=True)
             line = client.stdout.readline()
-            assert line.startswith(f"{outcome} "), line
+            assert line.startswith(outcome), line
             return line.removeprefix(outcome).strip()
 
         yield answer
@@ -114,6 +114,25 @@ def test_a_fenced_stream_cannot_take_over_from_another_of_its_client(check, clus
     tell("sync /wal cc")
     tell("close /wal")
     check.that("the file has the successor's bytes", tell("read /wal") == ("aacc" if successor == "idle" else "aabbcc"))
+
+
+@pytest.mark.parametrize("reopened", [False, True])
+def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, tell, reopened):
+    cluster.start("namespace.data-server.gone-seconds=10", masters=1, data_servers=2)
+    cluster.terminate("data-2")
+    for command in "create /wal", "write /wal aa", "close /wal", "append /wal", "sync /wal bb", "move-stream /wal /fenced":
+        tell(command)
+    cluster("start")
+    server = cluster.files.daemon("data-1", []).pid
+    os.kill(server, signal.SIGSTOP)
+    try:
+        recover_lease(tell)
+        if reopened:
+            tell("append /wal")
+    finally:
+        os.kill(server, signal.SIGCONT)
+    wait_for("a sync to fail", lambda: tell("sync /fenced cc", "").startswith("error"), 60)
+    check.that("the file has its stored bytes", tell("read /wal") == "aa")
 
 
 def test_a_rollback_does_not_hide_what_an_appender_has_synced(check, work, cluster, tell):

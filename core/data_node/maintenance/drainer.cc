@@ -42,15 +42,6 @@ absl::StatusOr<bool> MayHoldCapture(const Context& context, const OpenBlock& rep
   });
 }
 
-// For a block that was deleted, or recovered without this server. Its writer can no longer end it.
-void DropWriter(ReplicaMap* replicas, const OpenBlock& block) {
-  for (const ReplicaMap::Listed& one : replicas->List()) {
-    // With another stamp, an append has begun since the masters answered.
-    if (one.block.id == block.id && one.block.generation_stamp == block.generation_stamp)
-      replicas->Evict(block.id, Eviction::kAsFailure);
-  }
-}
-
 }  // namespace
 
 Drainer::Goal Drainer::goal() const {

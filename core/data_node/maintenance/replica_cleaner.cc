@@ -75,6 +75,32 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   return absl::OkStatus();
 }
 
+void DropWriter(ReplicaMap* replicas, const OpenBlock& block) {
+  for (const ReplicaMap::Listed& one : replicas->List()) {
+    // With another stamp, an append has begun since the masters answered.
+    if (one.block.id == block.id && one.block.generation_stamp == block.generation_stamp)
+      replicas->Evict(block.id, Eviction::kAsFailure);
+  }
+}
+
+absl::Status DropFencedWriters(const Context& context) {
+  for (const ReplicaMap::Listed& one : context.replicas->List()) {
+    const OpenBlock& block = one.block;
+    if (!one.has_writer || block.file_id == 0) continue;
+    MasterState master_state;
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                         context.masters->FindBlock(block.file_id, block.id, &master_state));
+    if (known.open && known.block.generation_stamp <= block.generation_stamp) continue;
+    if (master_state.cluster_mode.kind != ns::ClusterMode::Kind::kLive ||
+        !context.volumes->AuthorityOf(master_state, block.volume)
+             .MayRemoveReplica(block.generation_stamp))
+      continue;
+    JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
+    DropWriter(context.replicas, block);
+  }
+  return absl::OkStatus();
+}
+
 absl::Status CleanReplicas(const Context& context) {
   const std::vector<OpenBlock> idle = context.replicas->ListIdle(context.options.cleanup_interval);
   if (idle.empty() || !context.volumes->ready().ok()) return absl::OkStatus();

@@ -23,6 +23,13 @@ absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Cla
 absl::Status PreserveReplica(const Context& context, const MasterState& master_state,
                              ReplicaMap::Claim* claim);
 
+// Fails the writer of a block that was deleted, or recovered without this server.
+void DropWriter(ReplicaMap* replicas, const OpenBlock& block);
+
+// Does that for all such blocks, with one call to the masters for each writer. Their syncs would
+// otherwise go on to succeed, for bytes that no file gets.
+absl::Status DropFencedWriters(const Context& context);
+
 // Disposes of all replicas that nobody has used for DataNodeOptions::cleanup_interval.
 absl::Status CleanReplicas(const Context& context);
 
