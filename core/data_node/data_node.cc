@@ -85,6 +85,8 @@ absl::Status DataNode::Start() {
       StartDiskChecks() && StartCache() && tasks_.Spawn([this] { drainer_.Run(); }) &&
       tasks_.Repeat("reach the cluster", refresh_pause, [this] { return Refresh(); }) &&
       tasks_.Repeat("ask for block recoveries", poll_pause, [this] { return PollMasters(); }) &&
+      tasks_.Repeat("check the leases of writers", every(options.poll_interval),
+                    [this] { return CheckWriters(); }) &&
       tasks_.Repeat("store the open files of snapshots", every(options.poll_interval),
                     [this, captures = CaptureUploader(context_, id_)]() mutable {
                       return captures.Step(!maintained().empty());
@@ -247,7 +249,6 @@ absl::Status DataNode::Refresh() {
 
 absl::Status DataNode::PollMasters() {
   if (!volumes_->ready().ok()) return absl::OkStatus();
-  const Micros began = context_.env->Now();
   ns::InodeId after = 0;
   do {
     MasterState master_state;
@@ -267,11 +268,19 @@ absl::Status DataNode::PollMasters() {
     const MonitorLock lock(*monitor_);
     maintained_ = tasks.maintained;
     other_servers_ = tasks.other_servers;
+    const Micros now = context_.env->Now();
+    if (now - std::exchange(polled_, now) > kPollsOfSilence * context_.options.poll_interval)
+      was_away_ = true;
   } while (after != 0 && !tasks_.stopped());
-  if (began > polled_ + kPollsOfSilence * context_.options.poll_interval)
-    JFS_RETURN_IF_ERROR(DropFencedWriters(context_));
-  polled_ = began;
   return absl::OkStatus();
+}
+
+absl::Status DataNode::CheckWriters() {
+  if (const MonitorLock lock(*monitor_); !std::exchange(was_away_, false)) return absl::OkStatus();
+  const absl::Status checked = DropFencedWriters(context_);
+  const MonitorLock lock(*monitor_);
+  if (!checked.ok()) was_away_ = true;
+  return checked;
 }
 
 DataServerInfo DataNode::Describe() {

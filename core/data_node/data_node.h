@@ -62,6 +62,7 @@ class DataNode {
   absl::Status CheckDisk(Disk* disk);
   absl::Status Refresh();
   absl::Status PollMasters();
+  absl::Status CheckWriters();
   absl::Status CollectGarbage();
   absl::Status SearchOrphans();
   std::vector<uint32_t> maintained();
@@ -86,13 +87,14 @@ class DataNode {
   Schedules orphan_searches_, upload_aborts_;
   Scrubber scrubber_;
   // See ReplicaMap::BeginAt. Only for Refresh.
-  Micros polled_;  // when the last complete PollMasters began
   Owner begun_for_;
   uint64_t begun_at_ = UINT64_MAX;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool announced_ = false;                  // it has tried all that comes before the first client
   std::vector<uint32_t> maintained_;
   uint32_t other_servers_ = 0;
+  Micros polled_;          // when the masters last answered a poll
+  bool was_away_ = false;  // its writers have not been checked since a long silence
 };
 
 }  // namespace jfs::blocks

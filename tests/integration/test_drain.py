@@ -33,16 +33,25 @@ def open_logs(check, work, cluster):
 
 
 @pytest.fixture
-def tell(request, cluster):
-    """tell(COMMAND) returns the answer of a stock client; see CommandedWriter.java."""
+def ask(request, cluster):
+    """ask(COMMAND) returns the line with which a stock client answers; see CommandedWriter.java."""
     with spawn(*java("jfs.hadoop.CommandedWriter", getattr(request, "param", "dfs.checksum.type=CRC32")), stdin=PIPE, stdout=PIPE, text=True) as client:
-        def answer(command, outcome="ok"):
+        def answer(command):
             print(cluster.masters, command, file=client.stdin, flush=True)
-            line = client.stdout.readline()
-            assert line.startswith(outcome), line
-            return line.removeprefix(outcome).strip()
+            return client.stdout.readline()
 
         yield answer
+
+
+@pytest.fixture
+def tell(ask):
+    """tell(COMMAND) insists on an outcome, and returns the rest of the answer."""
+    def answer(command, outcome="ok"):
+        line = ask(command)
+        assert line.startswith(f"{outcome} "), line
+        return line.removeprefix(outcome).strip()
+
+    return answer
 
 
 def describe(cluster, number):
@@ -117,7 +126,7 @@ def test_a_fenced_stream_cannot_take_over_from_another_of_its_client(check, clus
 
 
 @pytest.mark.parametrize("reopened", [False, True])
-def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, tell, reopened):
+def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, ask, tell, reopened):
     cluster.start("namespace.data-server.gone-seconds=10", masters=1, data_servers=2)
     cluster.terminate("data-2")
     for command in "create /wal", "write /wal aa", "close /wal", "append /wal", "sync /wal bb", "move-stream /wal /fenced":
@@ -131,7 +140,7 @@ def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, te
             tell("append /wal")
     finally:
         os.kill(server, signal.SIGCONT)
-    wait_for("a sync to fail", lambda: tell("sync /fenced cc", "").startswith("error"), 60)
+    wait_for("a sync to fail", lambda: ask("sync /fenced cc").startswith("error "), 60)
     check.that("the file has its stored bytes", tell("read /wal") == "aa")
 
 
@@ -383,7 +392,7 @@ def test_an_open_file_hides_nothing_from_the_scrub(work, cluster, tell):
     wait_for("checks of the closed file", lambda: cluster.data_metric("jfs_data_objects_checked") >= checked + 2)
 
 
-@pytest.mark.parametrize("tell", ["dfs.replication=2"], indirect=True)
+@pytest.mark.parametrize("ask", ["dfs.replication=2"], indirect=True)
 def test_a_drain_keeps_the_last_replica_of_an_idle_writer(check, cluster, tell):
     cluster.start(masters=1, data_servers=3)
     cluster.terminate("data-3")  # so that every pipeline has the other two

@@ -250,10 +250,8 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
     if (block.file_id == 0 || (known.open && known.writers.empty()))
       return stays(/*passes=*/true, "it is being written");
     if (!known.open) {
-      if (!context_.volumes->AuthorityOf(master_state, block.volume)
-               .MayRemoveReplica(block.generation_stamp))
-        return stays(/*passes=*/false, "another cluster may need it");
-      DropWriter(context_.replicas, block);
+      JFS_ASSIGN_OR_RETURN(const bool dropped, DropWriter(context_, master_state, block));
+      if (!dropped) return stays(/*passes=*/false, "another cluster may need it");
       return goal == Goal::kEvict ? absl::OkStatus() : NotExamined();
     }
     const size_t width = ns::ServersIn(known.writers).size();

@@ -75,12 +75,16 @@ absl::Status DisposeOfReplica(const Context& context, const MasterState& master_
   return absl::OkStatus();
 }
 
-void DropWriter(ReplicaMap* replicas, const OpenBlock& block) {
-  for (const ReplicaMap::Listed& one : replicas->List()) {
-    // With another stamp, an append has begun since the masters answered.
-    if (one.block.id == block.id && one.block.generation_stamp == block.generation_stamp)
-      replicas->Evict(block.id, Eviction::kAsFailure);
-  }
+absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& master_state,
+                                const OpenBlock& block) {
+  if (master_state.cluster_mode.kind != ns::ClusterMode::Kind::kLive ||
+      !context.volumes->AuthorityOf(master_state, block.volume)
+           .MayRemoveReplica(block.generation_stamp))
+    return false;
+  JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
+  // An append may have begun since the masters answered.
+  context.replicas->Evict(block.id, Eviction::kAsFailure, block.generation_stamp);
+  return true;
 }
 
 absl::Status DropFencedWriters(const Context& context) {
@@ -90,13 +94,8 @@ absl::Status DropFencedWriters(const Context& context) {
     MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
                          context.masters->FindBlock(block.file_id, block.id, &master_state));
-    if (known.open && known.block.generation_stamp <= block.generation_stamp) continue;
-    if (master_state.cluster_mode.kind != ns::ClusterMode::Kind::kLive ||
-        !context.volumes->AuthorityOf(master_state, block.volume)
-             .MayRemoveReplica(block.generation_stamp))
-      continue;
-    JFS_RETURN_IF_ERROR(context.volumes->CheckNoRollback(master_state.cluster()));
-    DropWriter(context.replicas, block);
+    if (!known.open || known.block.generation_stamp > block.generation_stamp)
+      JFS_RETURN_IF_ERROR(DropWriter(context, master_state, block).status());
   }
   return absl::OkStatus();
 }

@@ -23,8 +23,10 @@ absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Cla
 absl::Status PreserveReplica(const Context& context, const MasterState& master_state,
                              ReplicaMap::Claim* claim);
 
-// Fails the writer of a block that was deleted, or recovered without this server.
-void DropWriter(ReplicaMap* replicas, const OpenBlock& block);
+// Fails the writer of a block that, according to `master_state`, was deleted or recovered without
+// this server. Returns false, and leaves it, if another cluster may need its replica.
+absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& master_state,
+                                const OpenBlock& block);
 
 // Does that for all such blocks, with one call to the masters for each writer. Their syncs would
 // otherwise go on to succeed, for bytes that no file gets.

@@ -309,10 +309,11 @@ bool ReplicaMap::IsPipelineBroken(ns::BlockId id) {
   return at != entries_.end() && at->second->pipeline_broken;
 }
 
-void ReplicaMap::Evict(ns::BlockId id, Eviction how) {
+void ReplicaMap::Evict(ns::BlockId id, Eviction how, std::optional<uint64_t> stamp) {
   const MonitorLock lock(*monitor_);
   const auto at = entries_.find(id);
   if (at == entries_.end() || !at->second->interrupt) return;
+  if (stamp.has_value() && stamp != at->second->block.generation_stamp) return;
   at->second->eviction = how;
   std::exchange(at->second->interrupt, nullptr)();
 }

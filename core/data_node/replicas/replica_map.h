@@ -72,8 +72,8 @@ class ReplicaMap {
   };
   std::vector<Listed> List();
   bool IsPipelineBroken(ns::BlockId id);  // see Claim::NoteBrokenPipeline
-  // Interrupts the writer of a block, if it has one.
-  void Evict(ns::BlockId id, Eviction how);
+  // Interrupts the writer of a block, if it has one. With `stamp`, a later writer is spared.
+  void Evict(ns::BlockId id, Eviction how, std::optional<uint64_t> stamp = {});
 
   // ---- What this process knows about blocks without a replica ----
 

@@ -195,6 +195,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   }
   if (IsUnknownWriter(tx, op.generation_stamp, last.block)) return RefuseLate(tx, op);
   // Data servers begin a block without asking, so an appender could have it begun again.
+  // Masters of 0.4.0 also count the bytes behind a truncation, and all must give the same reply.
   FileRecord file = at.file->record.file;
   const uint64_t stored =
       tx->state().HasVersion(kVersion050) ? StoredBytes(file, last.block) : last.block.object.bytes;
