@@ -163,7 +163,8 @@ void ContentOracle::OnAcknowledged(ns::BlockId block, const std::string& stream,
                                    Tick since) {
   Epoch& epoch = *Find(block, stream);
   epoch.flushed[Now()] = bytes;
-  epoch.last_ack = world_->now();
+  if (std::ranges::any_of(servers, [&](const auto& one) { return cut_off_[one] <= world_->now(); }))
+    epoch.last_ack = world_->now();
   epoch.flushed_on.clear();
   for (const std::string& server : servers) epoch.flushed_on[server] = since;
   if (synced) {

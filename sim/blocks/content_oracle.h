@@ -50,6 +50,7 @@ class ContentOracle {
 
   void OnCommand(const ns::Operation& operation, const ns::Reply& reply);
   void OnRestart(const std::string& server) { restarts_[server] = Now(); }
+  void OnCutOff(const std::string& server, Micros until) { cut_off_[server] = until; }
   // The disk has lost or changed bytes of this block, or with 0 of all.
   void OnCorruption(const std::string& server, ns::BlockId block) {
     corrupt_.emplace(server, block);
@@ -110,8 +111,8 @@ class ContentOracle {
     uint64_t base = 0;     // bytes that the block had before
     uint64_t unknown = 0;  // bytes that an earlier cluster has written
     std::string content = {};
-    std::map<Tick, uint64_t> flushed = {};  // bytes, by the time of their acknowledgement
-    Micros last_ack = {};
+    std::map<Tick, uint64_t> flushed = {};        // bytes, by the time of their acknowledgement
+    Micros last_ack = {};                         // by a pipeline that could reach the masters
     std::map<std::string, Tick> flushed_on = {};  // with the beginning of their pipeline
     uint64_t synced = 0;
     std::set<std::string> synced_on = {};
@@ -137,6 +138,7 @@ class ContentOracle {
   Tick tick_ = 0, reshaped_ = 0;
   std::map<ns::BlockId, std::vector<Epoch>> epochs_;
   std::map<std::string, Tick> restarts_;
+  std::map<std::string, Micros> cut_off_;  // from the masters, until then
   std::set<std::pair<std::string, ns::BlockId>> corrupt_, requested_;
   std::set<std::pair<std::string, ns::BlockId>> returned_;  // to a pipeline, as a replacement
   std::vector<blocks::ObjectId> reported_;

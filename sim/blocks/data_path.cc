@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 
 #include "core/base/concat.h"
@@ -109,6 +110,31 @@ void RollUnderWriter(Site* site, uint64_t number,
   if (!written.ok() || !writer.Complete().ok())
     Violate("pipeline", Concat("a rolling restart fails a writer: ", written.message()));
   site->probes->Hit(Probe::kRollingRestarts);
+}
+
+// Has the file of a live writer closed by a forced recovery, while its only server reaches no
+// master. Once that is back, it must stop acknowledging bytes that no file gets. REQUIRES: there
+// are no faults, and recoveries wait for a dead server for `gone`.
+void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, Dice* dice) {
+  constexpr char kPath[] = "/forced";
+  ContentWriter writer(site, number);
+  if (!writer.Create(kPath, 1).ok() || !writer.AddBlock().ok()) return;
+  if (dice->Percent(50) && !(writer.Fill(100, /*ends=*/true, /*fan_out=*/false).ok() &&
+                             writer.Complete().ok() && writer.Append(kPath, false).ok()))
+    return;
+  std::optional<Micros> back;
+  writer.KeepOpenWhile([&] {
+    if (!back.has_value()) {
+      back = site->world->now() + 2 * gone;
+      site->servers.at(writer.job().servers.front())->CutOffMasters(2 * gone);
+      (void)site->masters->Do(ns::RecoverLease{kPath, "recoverer"});
+    }
+    if (site->world->now() > *back + 10 * site->options.poll_interval)
+      Violate("acknowledged-bytes", "a writer goes on after a forced recovery of its block");
+    return true;
+  });
+  if (!writer.Fill(100'000, /*ends=*/false, /*fan_out=*/false).ok() && back.has_value())
+    site->probes->Hit(Probe::kFencedWriters);
 }
 
 constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
@@ -298,12 +324,15 @@ void DataPath::ClaimStore() {
   if (answer.ok()) (void)answer->manager->ClaimVolumes(site_.world->now());
 }
 
-void DataPath::StartRollingRestart() {
-  if (servers_.size() < 3 || !dice_.Percent(20)) return;
-  operator_.Spawn([this] {
+void DataPath::StartWriterDrill() {
+  const bool rolls = servers_.size() >= 3 && dice_.Percent(20);
+  if (!rolls && !dice_.Percent(5)) return;
+  operator_.Spawn([this, rolls] {
     // The last faults wear off.
     Sleep(30 * kSecond);
-    RollUnderWriter(&site_, first_number_ + kDrillNumber, servers_, &dice_, &operator_);
+    const uint64_t number = first_number_ + kDrillNumber;
+    if (rolls) return RollUnderWriter(&site_, number, servers_, &dice_, &operator_);
+    ForceRecoveryUnderWriter(&site_, number, kTimeouts.gone, &dice_);
   });
 }
 

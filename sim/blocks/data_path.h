@@ -39,8 +39,9 @@ class DataPath {
   MasterGroup& masters() { return *masters_; }
   bool clients_done() const { return clients_.empty(); }
 
-  // Checks a rolling restart, in some runs. REQUIRES: it is at rest, and no lease expires.
-  void StartRollingRestart();
+  // In some runs, checks a rolling restart or a forced recovery under a live writer. REQUIRES: it
+  // is at rest, and no lease expires.
+  void StartWriterDrill();
   // Returns what has not come to rest yet since StopClients, or an empty text. At rest no replica
   // is left outside lost+found, and no garbage that the masters would list.
   std::string FindUnrest();

@@ -476,6 +476,7 @@ void DataServer::CutOffMasters(Duration time) {
   Trace(Concat("reaches no master for ", time / kMillisecond, " ms"));
   Trouble(time);
   cut_off_until_ = std::max(cut_off_until_, Now() + time);
+  site_->oracle->OnCutOff(id_, cut_off_until_);
 }
 
 void DataServer::MayPause(Callee callee) {

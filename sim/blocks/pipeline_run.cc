@@ -55,10 +55,9 @@ void RunPipelineTier(World* world, Probes* probes, const RunConfig& config) {
   data_path.CheckAtRest();
 
   world->FreezeFaults();
-  data_path.StartRollingRestart();
+  data_path.StartWriterDrill();
   for (Duration waited = 0; !at_rest(); waited += kSecond) {
-    if (waited == 2 * kRestBound)
-      Violate("liveness", "after a rolling restart, " + data_path.FindUnrest());
+    if (waited == 2 * kRestBound) Violate("liveness", "after a drill, " + data_path.FindUnrest());
     world->RunUntil(kSecond, [] { return false; });
   }
 }

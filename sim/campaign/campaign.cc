@@ -104,11 +104,11 @@ bool MustReach(const RunOptions& run, Probe probe) {
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
            among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,
-                  kRollingRestarts, kCapturesRead, kFencedStreams});
+                  kRollingRestarts, kCapturesRead, kFencedStreams, kFencedWriters});
   }
   // Only the tier pipeline has these, or has them often.
   if (probe == Probe::kRollingRestarts || probe == Probe::kCapturesRead ||
-      probe == Probe::kFencedStreams)
+      probe == Probe::kFencedStreams || probe == Probe::kFencedWriters)
     return false;
   if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;

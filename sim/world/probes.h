@@ -174,6 +174,7 @@ namespace jfs::sim {
   X(kStagedCommits, "staged files uploaded by a mount")                 \
   X(kMountsIntruded, "files taken from a mount")                        \
   X(kRollingRestarts, "rolling restarts under a writer")                \
+  X(kFencedWriters, "writers failed after a forced recovery")           \
   X(kDrills, "block recoveries timed without faults")                   \
   X(kSumsRefused, "corrupt bytes refused")                              \
   X(kWritersReplaced, "writers replaced by another one")                \
