@@ -313,7 +313,7 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
     // Each server of a fan-out writer calls itself the first.
     if (job_.fan_out || (bad_restarts_ ? blamed.MayLeaveSince(connected_) : i == 0) ||
         blamed.TroubledSince(connected_) || blamed.FencedSince(connected_) ||
-        site_->last_takeover >= connected_) {
+        site_->last_takeover >= connected_ || HasLostBlock()) {
       return false;
     }
     Violate("pipeline", Concat("the pipeline of block ", job_.block.id, " blames server ", i + 1,
@@ -323,6 +323,12 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
     Violate("pipeline", Concat("packet ", sequence, " is answered as ", ack->sequence));
   }
   return true;
+}
+
+bool BlockStreamer::HasLostBlock() const {
+  const auto known = std::get<ns::BlockState>(
+      site_->masters->Query(ns::FindBlock{job_.token.file_id, job_.block.id}).value);
+  return !known.open || known.block.generation_stamp > job_.token.generation_stamp;
 }
 
 // ---- A client with a bug, or with bad intent ----

@@ -55,6 +55,8 @@ class BlockStreamer {
   bool Idle();
   bool Exchange(const std::vector<blocks::Packet>& packets);
   bool CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t sequence);
+  // Returns whether its block was deleted or recovered. Any server may then fail it.
+  bool HasLostBlock() const;
   // Skips heartbeats.
   absl::StatusOr<blocks::Ack> AwaitPacketAck(Pipe* pipe);
   blocks::Packet NextPacket(uint64_t* offset, std::string* bytes);

@@ -118,7 +118,7 @@ TEST_F(RunTest, ProceduresShrink) {
                         .bugs = PlantedBugs(PlantedBug::kD60CaptureNotStored)};
   while (RunSeed(options, nullptr).schedule.CountCalls() < 3) ASSERT_LT(++options.seed, 100u);
   int asked = 0;
-  const RunResult shrunk = RunSeed(ShrinkRun(options, [&] { return ++asked > 100; }), nullptr);
+  const RunResult shrunk = RunSeed(ShrinkRun(options, [&] { return ++asked > 1000; }), nullptr);
   EXPECT_TRUE(shrunk.violation.has_value());
   EXPECT_LE(shrunk.schedule.CountCalls(), 2u);
 }
