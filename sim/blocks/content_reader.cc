@@ -103,7 +103,9 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   // Clients prefer a server near to them.
   std::swap(servers.front(), servers[dice_.Between(0, servers.size() - 1)]);
   Sleep(dice_.Between(0, dice_.Percent(20) ? kSecond : 5 * kMillisecond));
-  const uint64_t bytes = open ? AskLength(servers, growing).value_or(0) : token_.bytes;
+  uint64_t bytes = open ? AskLength(servers, growing).value_or(0) : token_.bytes;
+  // A client without contents has claimed a length that no object has.
+  if (token_.partial) bytes = std::min(bytes, token_.bytes);
   if (bytes == 0) return;
   Sleep(dice_.Between(0, dice_.Percent(open ? 5 : 30) ? 8 * kSecond : 100 * kMillisecond));
   Read(servers.front(), dice_.Percent(50) ? bytes : dice_.Between(1, bytes));
