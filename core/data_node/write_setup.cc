@@ -110,9 +110,13 @@ class WriteSetup {
     if (IsCurrent(seen)) JFS_RETURN_IF_ERROR(Decide(seen));
     if (plan_.kind == PlanKind::kSkip) return absl::OkStatus();
     Upstream* const upstream = upstream_;
+    const OpenBlock granted{.file_id = operation_.token.file_id,
+                            .id = request_.block,
+                            .generation_stamp = operation_.token.generation_stamp,
+                            .volume = volume_->number()};
     JFS_ASSIGN_OR_RETURN(
         ReplicaMap::Claim claim,
-        context_.replicas->Take(request_.block, [upstream] { upstream->Interrupt(); }));
+        context_.replicas->Take(request_.block, [upstream] { upstream->Interrupt(); }, granted));
     claim_.emplace(std::move(claim));
     // From here on the drainer sees this writer.
     JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));

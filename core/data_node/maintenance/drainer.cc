@@ -85,7 +85,7 @@ absl::Status Drainer::Leave(Duration timeout) {
   }
   // Run may be waiting for the masters or the store.
   for (const ReplicaMap::Listed& one : context_.replicas->List()) {
-    if (one.has_writer) EvictWriter(Goal::kLeave, one).IgnoreError();
+    if (one.writer.has_value()) EvictWriter(Goal::kLeave, one).IgnoreError();
   }
   const MonitorLock lock(*monitor_);
   while (!result_.ok() && !absl::IsFailedPrecondition(result_) && !stopped_) {
@@ -181,7 +181,7 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
   for (size_t first = 0; first < Capped(Knob::kEvacuatedAtOnce, listed.size()); ++first) {
     workers.Run([&, first] {
       for (size_t i = first; i < listed.size(); i += LimitOf(Knob::kEvacuatedAtOnce)) {
-        if (listed[i].has_writer) {
+        if (listed[i].writer.has_value()) {
           results[i] = EvictWriter(goal, listed[i]);
         } else if (goal != Goal::kEvict) {
           results[i] = listed[i].taken || context_.tasks->stopped()
@@ -231,7 +231,7 @@ absl::StatusOr<bool> Drainer::AwaitTwoLiveWriters(const OpenBlock& block) {
 }
 
 absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
-  const OpenBlock& block = replica.block;
+  const OpenBlock& block = *replica.writer;
   const auto stays = [&](bool passes, const char* text) {
     if (goal != Goal::kEvict) return Obstacle(passes, text);
     context_.env->Log(Env::Severity::kWarning,
@@ -247,7 +247,7 @@ absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) 
     if (master_state.cluster_mode.kind != ns::ClusterMode::Kind::kLive)
       return absl::FailedPreconditionError(
           "its writer cannot move while the masters are read-only");
-    if (block.file_id == 0 || (known.open && known.writers.empty()))
+    if (replica.block.file_id == 0 || (known.open && known.writers.empty()))
       return stays(/*passes=*/true, "it is being written");
     if (!known.open) {
       JFS_ASSIGN_OR_RETURN(const bool dropped, DropWriter(context_, master_state, block));

@@ -89,8 +89,8 @@ absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& maste
 
 absl::Status DropFencedWriters(const Context& context) {
   for (const ReplicaMap::Listed& one : context.replicas->List()) {
-    const OpenBlock& block = one.block;
-    if (!one.has_writer || block.file_id == 0) continue;
+    if (!one.writer.has_value()) continue;
+    const OpenBlock& block = *one.writer;
     MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
                          context.masters->FindBlock(block.file_id, block.id, &master_state));

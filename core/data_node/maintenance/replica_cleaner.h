@@ -24,7 +24,8 @@ absl::Status PreserveReplica(const Context& context, const MasterState& master_s
                              ReplicaMap::Claim* claim);
 
 // Fails the writer of a block that, according to `master_state`, was deleted or recovered without
-// this server. Returns false, and leaves it, if another cluster may need its replica.
+// this server. Returns false, and leaves it, if another cluster may need its replica. `block` is
+// the writer's, from ReplicaMap::List.
 absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& master_state,
                                 const OpenBlock& block);
 

@@ -192,8 +192,8 @@ absl::StatusOr<std::optional<Replica>> ReplicaMap::Look(ns::BlockId id, uint64_t
   return Replica{entry->block, entry->visible, entry->restarted, entry->files};
 }
 
-absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id,
-                                                   std::function<void()> interrupt) {
+absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id, std::function<void()> interrupt,
+                                                   const OpenBlock& granted) {
   const Micros deadline = env_->Now() + kReleaseTimeout;
   const MonitorLock lock(*monitor_);
   while (true) {
@@ -208,6 +208,7 @@ absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id,
     if (!entry->taken) {
       entry->taken = true;
       entry->interrupt = std::move(interrupt);
+      entry->granted = granted;
       return Claim(this, id, entry);
     }
     if (entry->interrupt) {
@@ -297,8 +298,9 @@ std::vector<ReplicaMap::Listed> ReplicaMap::List() {
   const MonitorLock lock(*monitor_);
   std::vector<Listed> all;
   for (const auto& [id, entry] : entries_) {
-    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr, entry->disk});
+    all.push_back({entry->block, entry->taken, std::nullopt, entry->disk});
     all.back().block.id = id;
+    if (entry->interrupt) all.back().writer = entry->granted;
   }
   return all;
 }
@@ -313,7 +315,7 @@ void ReplicaMap::Evict(ns::BlockId id, Eviction how, std::optional<uint64_t> sta
   const MonitorLock lock(*monitor_);
   const auto at = entries_.find(id);
   if (at == entries_.end() || !at->second->interrupt) return;
-  if (stamp.has_value() && stamp != at->second->block.generation_stamp) return;
+  if (stamp.has_value() && stamp != at->second->granted.generation_stamp) return;
   at->second->eviction = how;
   std::exchange(at->second->interrupt, nullptr)();
 }
@@ -474,8 +476,10 @@ ReplicaMap::Entry ReplicaMap::Claim::Clear(std::optional<uint64_t> final_bytes) 
   const MonitorLock lock(*map_->monitor_);
   while (entry_->loading) map_->monitor_->WaitUntil(kNever);
   if (final_bytes.has_value()) map_->Remember(id_, {entry_->block.generation_stamp, *final_bytes});
-  return std::exchange(
-      *entry_, Entry{.taken = true, .eviction = entry_->eviction, .interrupt = entry_->interrupt});
+  return std::exchange(*entry_, Entry{.taken = true,
+                                      .eviction = entry_->eviction,
+                                      .interrupt = entry_->interrupt,
+                                      .granted = entry_->granted});
 }
 
 void ReplicaMap::Claim::Remove(std::optional<uint64_t> final_bytes) {

@@ -59,20 +59,24 @@ class ReplicaMap {
   // The exclusive right to change one replica. Its destructor gives it back.
   class Claim;
   // Waits until nobody else has the block. `interrupt`, if set, is called by any thread that wants
-  // it; then the owner must let go soon. DeadlineExceeded if the present owner does not.
-  absl::StatusOr<Claim> Take(ns::BlockId id, std::function<void()> interrupt);
+  // it; then the owner must let go soon. DeadlineExceeded if the present owner does not. Such an
+  // owner is a writer, and `granted` has the file, stamp and volume of its token.
+  absl::StatusOr<Claim> Take(ns::BlockId id, std::function<void()> interrupt,
+                             const OpenBlock& granted = {});
   // Takes a replica if nobody has it, and if it still has the stamp of `listed`.
   std::optional<Claim> TakeIdle(const OpenBlock& listed);
   // Returns the replicas that nobody has used for so long. Their lengths may be missing.
   std::vector<OpenBlock> ListIdle(Duration idle);
   struct Listed {
     OpenBlock block;  // as in ListIdle; only the id if it has no files yet
-    bool taken = false, has_writer = false;
+    bool taken = false;
+    // See Take. While a writer sets up its pipeline, `block` may still be an earlier replica.
+    std::optional<OpenBlock> writer;
     const Disk* disk = nullptr;
   };
   std::vector<Listed> List();
   bool IsPipelineBroken(ns::BlockId id);  // see Claim::NoteBrokenPipeline
-  // Interrupts the writer of a block, if it has one. With `stamp`, a later writer is spared.
+  // Interrupts the writer of a block, if it has one. With `stamp`, only one that was granted it.
   void Evict(ns::BlockId id, Eviction how, std::optional<uint64_t> stamp = {});
 
   // ---- What this process knows about blocks without a replica ----
@@ -117,6 +121,7 @@ class ReplicaMap {
     bool pipeline_broken = false;
     Eviction eviction = Eviction::kNone;
     std::function<void()> interrupt;
+    OpenBlock granted;  // to the writer, while `interrupt` is set
     Micros used;
   };
   struct FinalLength {
