@@ -147,8 +147,7 @@ absl::Status BlockStreamer::Recover(WriteStage stage) {
 void BlockStreamer::CheckVisibleLength() {
   if (!dice_->Percent(50)) return;
   const auto start = site_->oracle->Now();
-  const auto known = std::get<ns::BlockState>(
-      site_->masters->Query(ns::FindBlock{job_.token.file_id, job_.block.id}).value);
+  const ns::BlockState known = site_->masters->FindBlock(job_.token.file_id, job_.block.id);
   const std::string& server = job_.servers[dice_->Between(0, job_.servers.size() - 1)];
   if (!known.open || std::ranges::count(joined_, server) > 0) return;
   const auto told = AskVisibleLength(site_->servers.at(server), known.block);
@@ -326,8 +325,7 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
 }
 
 bool BlockStreamer::HasLostBlock() const {
-  const auto known = std::get<ns::BlockState>(
-      site_->masters->Query(ns::FindBlock{job_.token.file_id, job_.block.id}).value);
+  const ns::BlockState known = site_->masters->FindBlock(job_.token.file_id, job_.block.id);
   return !known.open || known.block.generation_stamp > job_.token.generation_stamp;
 }
 

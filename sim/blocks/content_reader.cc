@@ -136,7 +136,7 @@ std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>&
   if (!length.has_value()) return length;
   site_->probes->Hit(Probe::kOpenBlocksRead);
   // The replicas of a file that was deleted meanwhile are removed.
-  if (FindBlock().block.id == 0) return length;
+  if (site_->masters->FindBlock(token_.file_id, block_.id).block.id == 0) return length;
   if (growing) {
     site_->oracle->CheckLength(block_.id, *length, start_);
   } else if (*length < block_.bytes && !site_->oracle->WasReshaped(start_)) {
@@ -184,13 +184,10 @@ void ContentReader::Read(const std::string& server, uint64_t bytes) {
   }
 }
 
-ns::BlockState ContentReader::FindBlock() const {
-  return std::get<ns::BlockState>(
-      site_->masters->Query(ns::FindBlock{token_.file_id, block_.id}).value);
-}
-
 void ContentReader::CheckGone(const absl::Status& error, uint64_t bytes) const {
-  const bool exists = FindBlock().stored_bytes() >= bytes && !site_->oracle->WasReshaped(start_);
+  const bool exists =
+      site_->masters->FindBlock(token_.file_id, block_.id).stored_bytes() >= bytes &&
+      !site_->oracle->WasReshaped(start_);
   if (exists || site_->world->now() - started_ < grace_) Violate("reader", MessageOf(error));
   site_->probes->Hit(Probe::kOldLocations);
 }

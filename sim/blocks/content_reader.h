@@ -34,7 +34,6 @@ class ContentReader {
   void WatchObjects() const;
   void Read(const std::string& server, uint64_t bytes);
   // Returns the block as the newest committed state has it.
-  ns::BlockState FindBlock() const;
   void CheckGone(const absl::Status& error, uint64_t bytes) const;
 
   Site* const site_;

@@ -112,8 +112,8 @@ void RollUnderWriter(Site* site, uint64_t number,
   site->probes->Hit(Probe::kRollingRestarts);
 }
 
-// Has the file of a live writer closed by a forced recovery, while its only server reaches no
-// master. Once that is back, it must stop acknowledging bytes that no file gets. REQUIRES: there
+// Has the file of a live writer closed by a forced recovery, while its servers reach no
+// master. Once they are back, they must stop acknowledging bytes that no file gets. REQUIRES: there
 // are no faults, and recoveries wait for a dead server for `gone`.
 void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, Dice* dice) {
   constexpr char kPath[] = "/forced";
@@ -126,14 +126,16 @@ void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, Dice* 
   writer.KeepOpenWhile([&] {
     if (!back.has_value()) {
       back = site->world->now() + 2 * gone;
-      site->servers.at(writer.job().servers.front())->CutOffMasters(2 * gone);
+      for (const std::string& id : writer.job().servers)
+        site->servers.at(id)->CutOffMasters(2 * gone);
       (void)site->masters->Do(ns::RecoverLease{kPath, "recoverer"});
     }
     if (site->world->now() > *back + 10 * site->options.poll_interval)
       Violate("acknowledged-bytes", "a writer goes on after a forced recovery of its block");
     return true;
   });
-  if (!writer.Fill(100'000, /*ends=*/false, /*fan_out=*/false).ok() && back.has_value())
+  const bool failed = !writer.Fill(100'000, /*ends=*/false, /*fan_out=*/false).ok();
+  if (failed && site->world->now() >= back.value_or(kNever))
     site->probes->Hit(Probe::kFencedWriters);
 }
 
@@ -274,7 +276,7 @@ void DataPath::CheckRemoval(const DataServer& server, ns::BlockId block,
   const std::optional<ContentOracle::Unstored> owed = oracle_.FindUnstored(server.id(), block);
   if (!owed || bytes.find(owed->tail) == std::string::npos || server.Has(owed->tail)) return;
   // Any client may have deleted the file.
-  if (std::get<ns::BlockState>(masters_->Query(ns::FindBlock{owed->file, block}).value).open)
+  if (masters_->FindBlock(owed->file, block).open)
     Violate("acknowledged-bytes",
             Concat(server.id(), " removes its replica of block ", block, ", which is not stored"));
 }

@@ -46,6 +46,9 @@ class MasterGroup {
   virtual const ns::Namespace& state() const = 0;
   virtual const kv::MemoryStore::Map& rows() const = 0;
   virtual ns::Reply Query(ns::Query query) const = 0;
+  ns::BlockState FindBlock(ns::InodeId file, ns::BlockId block) const {
+    return std::get<ns::BlockState>(Query(ns::FindBlock{file, block}).value);
+  }
 
   // Return the value of a reply. FailedPrecondition if it is a refusal, or has another value.
   template <typename Value = std::monostate>
