@@ -91,11 +91,14 @@ void ReportOverlaps(const std::set<Probes::Overlap>& overlaps, std::ostream& out
 bool MustReach(const RunOptions& run, Probe probe) {
   // Only a campaign over all tiers must reach each knob.
   if (probe >= Probe::kCount) return false;
+  using enum Probe;
+  const auto among = [&](std::initializer_list<Probe> all) {
+    return std::ranges::count(all, probe) > 0;
+  };
+  // Only the tier pipeline has these, or has them often.
+  if (among({kRollingRestarts, kCapturesRead, kFencedStreams, kFencedWriters}))
+    return run.part == Tier::kPipeline;
   if (run.part) {
-    using enum Probe;
-    const auto among = [&](std::initializer_list<Probe> all) {
-      return std::ranges::count(all, probe) > 0;
-    };
     if (run.part == Tier::kMirror)
       return among({kRecoveries, kRecoveriesResumed, kBackfills, kStaleWriters});
     if (run.part == Tier::kOperator)
@@ -103,13 +106,8 @@ bool MustReach(const RunOptions& run, Probe probe) {
     if (run.part == Tier::kSlots) return probe >= kFirstSlotProbe && probe < kFirstOperatorProbe;
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
-           among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,
-                  kRollingRestarts, kCapturesRead, kFencedStreams, kFencedWriters});
+           among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted});
   }
-  // Only the tier pipeline has these, or has them often.
-  if (probe == Probe::kRollingRestarts || probe == Probe::kCapturesRead ||
-      probe == Probe::kFencedStreams || probe == Probe::kFencedWriters)
-    return false;
   if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;
