@@ -7,16 +7,24 @@
 namespace jfs::sim {
 namespace {
 
+// The simulator is about 30 times as slow under a sanitizer.
+#ifdef JFS_SANITIZED
+constexpr bool kOnlySample = true;
+#else
+constexpr bool kOnlySample = false;
+#endif
+
 // Without these outcomes, a campaign could pass without testing them.
 TEST(NamespaceTier, ReachesEveryOperationAndMostRefusals) {
   InstallCheckHandler();
   OutcomeCounts counts;
-  for (uint64_t seed = 1; seed <= 250; ++seed) {
+  for (uint64_t seed = 1; seed <= (kOnlySample ? 25 : 250); ++seed) {
     World world(seed, FaultSet::All().Without(ParseFaults("rot state-rot net-corrupt").value()),
                 nullptr);
     const auto violation = CatchViolation([&] { RunNamespaceTier(&world, {}, &counts); });
     ASSERT_FALSE(violation.has_value()) << "seed " << seed << ": " << violation->text;
   }
+  if (kOnlySample) return;
   for (const char* what : {
            "abandon AccessControlException",
            "abandon FileNotFoundException",
