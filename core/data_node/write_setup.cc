@@ -109,14 +109,9 @@ class WriteSetup {
     JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));
     if (IsCurrent(seen)) JFS_RETURN_IF_ERROR(Decide(seen));
     if (plan_.kind == PlanKind::kSkip) return absl::OkStatus();
-    Upstream* const upstream = upstream_;
-    const OpenBlock granted{.file_id = operation_.token.file_id,
-                            .id = request_.block,
-                            .generation_stamp = operation_.token.generation_stamp,
-                            .volume = volume_->number()};
-    JFS_ASSIGN_OR_RETURN(
-        ReplicaMap::Claim claim,
-        context_.replicas->Take(request_.block, [upstream] { upstream->Interrupt(); }, granted));
+    const ReplicaMap::Writer writer{BlockWithStamp(operation_.token.generation_stamp),
+                                    [upstream = upstream_] { upstream->Interrupt(); }};
+    JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim claim, context_.replicas->Take(request_.block, writer));
     claim_.emplace(std::move(claim));
     // From here on the drainer sees this writer.
     JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));
@@ -145,6 +140,13 @@ class WriteSetup {
     if (copied.ok() || !known_->block.object.lost) return copied;
     return {copied.code(), Concat("the block has a missing or corrupt object (see nameraft fsck): ",
                                   copied.message())};
+  }
+
+  OpenBlock BlockWithStamp(uint64_t stamp) const {
+    return {.file_id = operation_.token.file_id,
+            .id = request_.block,
+            .generation_stamp = stamp,
+            .volume = volume_->number()};
   }
 
   // A writer connects to an address. If this server has taken that from another one since, no block
@@ -237,10 +239,7 @@ class WriteSetup {
       JFS_RETURN_IF_ERROR(
           DisposeOfReplica(context_, master_state_, *known_, /*needs_room=*/true, &*claim_));
     }
-    block_ = {.file_id = operation_.token.file_id,
-              .id = request_.block,
-              .generation_stamp = plan_.generation_stamp,
-              .volume = volume_->number()};
+    block_ = BlockWithStamp(plan_.generation_stamp);
     if (operation_.sums.type != SumType::kNone) block_.format = operation_.sums;
     const bool copies = plan_.kind == PlanKind::kCopy;
     block_.BeginCopy(copies ? ChooseReplicaStart(context_, *known_, request_.min_bytes)

@@ -25,7 +25,7 @@ class FencedWritersTest : public testing::Test {
                                .generation_stamp = kGranted,
                                .volume = FakeMasters::kFirstVolume};
     bool dropped = false;
-    auto claim = *node_.context().replicas->Take(kBlock, [&] { dropped = true; }, block);
+    auto claim = *node_.context().replicas->Take(kBlock, {{block, [&] { dropped = true; }}});
     block.generation_stamp -= 4;
     EXPECT_EQ(claim.Create(block, 0, /*hidden=*/false), absl::OkStatus());
     EXPECT_EQ(blocks::DropFencedWriters(node_.context()), absl::OkStatus());

@@ -28,7 +28,7 @@ class FindBlockTest : public testing::Test {
   // Has the block with so many bytes. Its writer is still there.
   Claim Write(uint64_t bytes) const {
     blocks::OpenBlock block = {.file_id = kFile, .id = kId, .generation_stamp = kStamp};
-    Claim claim = *node_.context().replicas->Take(kId, [] {});
+    Claim claim = *node_.context().replicas->Take(kId);
     EXPECT_EQ(claim.Create(block, bytes, /*hidden=*/false), absl::OkStatus());
     EXPECT_EQ(Append(std::string(bytes, 'x'), &block, &claim.files()), absl::OkStatus());
     claim.Publish(block);

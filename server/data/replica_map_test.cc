@@ -41,7 +41,7 @@ class ReplicaMapTest : public testing::Test {
   }
 
   ReplicaMap::Claim Take(ns::BlockId id = kId, std::function<void()> interrupt = [] {}) {
-    auto claim = blocks_->Take(id, std::move(interrupt));
+    auto claim = blocks_->Take(id, {{{.id = id}, std::move(interrupt)}});
     CHECK(claim.ok()) << claim.status();
     return *std::move(claim);
   }
@@ -184,7 +184,7 @@ TEST_F(ReplicaMapTest, AnUnreadableReplicaCostsOnlyItsBlock) {
   EXPECT_FALSE(blocks_->disks().all()[0].complete());
   EXPECT_THAT(blocks_->disks().all()[0].problem(), HasSubstr(file));
   // Neither a writer nor a block recovery may conclude that there is no replica.
-  EXPECT_THAT(MessageOf(blocks_->Take(kId, nullptr).status()), HasSubstr(file));
+  EXPECT_THAT(MessageOf(blocks_->Take(kId).status()), HasSubstr(file));
 
   std::filesystem::remove(file);
   std::filesystem::rename(file + "-aside", file);
@@ -208,7 +208,7 @@ TEST_F(ReplicaMapTest, AnUnreadableDuplicateCostsOnlyItsBlock) {
   })) << "the cleaner must get its turn";
   EXPECT_EQ(blocks_->disks().all()[1].staging(), blocks::Staging::kGood);
   EXPECT_FALSE(blocks_->disks().all()[1].complete());
-  EXPECT_THAT(MessageOf(blocks_->Take(kId, nullptr).status()), HasSubstr(file));
+  EXPECT_THAT(MessageOf(blocks_->Take(kId).status()), HasSubstr(file));
   blocks_->disks().SetScanned(first_.get(), false);
   blocks_->TakeIdle(block).value().Continue(block).IgnoreError();
   EXPECT_EQ(blocks_->GetTotals(second_.get()).replicas, 0u) << "it has replaced the other copy";

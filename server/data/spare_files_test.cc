@@ -23,7 +23,7 @@ class SpareFilesTest : public testing::Test {
     claim.Publish(block);
     EXPECT_TRUE(claim.files().Check().value() == block);
   }
-  blocks::ReplicaMap::Claim Take(ns::BlockId id) { return blocks_->Take(id, nullptr).value(); }
+  blocks::ReplicaMap::Claim Take(ns::BlockId id) { return blocks_->Take(id).value(); }
   void Store(ns::BlockId id) { Take(id).Remove(10); }
   size_t CountSpares() const {
     size_t count = 0;

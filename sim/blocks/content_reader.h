@@ -33,7 +33,6 @@ class ContentReader {
   // Checks at the end of the grace that the located objects still exist. Few reads come so late.
   void WatchObjects() const;
   void Read(const std::string& server, uint64_t bytes);
-  // Returns the block as the newest committed state has it.
   void CheckGone(const absl::Status& error, uint64_t bytes) const;
 
   Site* const site_;

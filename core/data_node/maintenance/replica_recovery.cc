@@ -113,7 +113,7 @@ absl::Status ReplicaRecovery::Carry(const RecoveryTask& task,
                          context_.masters->FindBlock(state.file_id, state.block.id));
     if (!now.recovering) return absl::OkStatus();
   }
-  JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim claim, context_.replicas->Take(state.block.id, nullptr));
+  JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim claim, context_.replicas->Take(state.block.id));
   JFS_ASSIGN_OR_RETURN(*report, Inspect(state, &claim));
   if (task.action == Action::kReport) return absl::OkStatus();
   if ((*report)->bytes < task.bytes) {

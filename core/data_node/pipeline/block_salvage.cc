@@ -339,8 +339,7 @@ absl::StatusOr<ns::Object> StoreCopy(const Context& context, OpenBlock block, Bl
                                      uint64_t start, uint64_t end) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.volume));
   block.BeginCopy(start);
-  JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim scratch,
-                       context.replicas->Take(block.id | kScratchBlock, nullptr));
+  JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim scratch, context.replicas->Take(block.id | kScratchBlock));
   JFS_RETURN_IF_ERROR(scratch.Create(block, end - start, /*hidden=*/true));
   JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, end, &scratch, &block));
   return ReplicaUploader(context, &scratch, volume).Finish(block);

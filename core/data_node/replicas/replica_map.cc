@@ -192,8 +192,7 @@ absl::StatusOr<std::optional<Replica>> ReplicaMap::Look(ns::BlockId id, uint64_t
   return Replica{entry->block, entry->visible, entry->restarted, entry->files};
 }
 
-absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id, std::function<void()> interrupt,
-                                                   const OpenBlock& granted) {
+absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id, std::optional<Writer> writer) {
   const Micros deadline = env_->Now() + kReleaseTimeout;
   const MonitorLock lock(*monitor_);
   while (true) {
@@ -207,13 +206,12 @@ absl::StatusOr<ReplicaMap::Claim> ReplicaMap::Take(ns::BlockId id, std::function
     if (entry == nullptr) entry = std::make_shared<Entry>();
     if (!entry->taken) {
       entry->taken = true;
-      entry->interrupt = std::move(interrupt);
-      entry->granted = granted;
+      entry->writer = std::move(writer);
       return Claim(this, id, entry);
     }
-    if (entry->interrupt) {
+    if (entry->writer.has_value()) {
       env_->Count(Event::kWriterReplaced, 1);
-      std::exchange(entry->interrupt, nullptr)();
+      std::exchange(entry->writer, std::nullopt)->interrupt();
     }
     if (!monitor_->WaitUntil(deadline)) {
       return absl::DeadlineExceededError(
@@ -300,7 +298,7 @@ std::vector<ReplicaMap::Listed> ReplicaMap::List() {
   for (const auto& [id, entry] : entries_) {
     all.push_back({entry->block, entry->taken, std::nullopt, entry->disk});
     all.back().block.id = id;
-    if (entry->interrupt) all.back().writer = entry->granted;
+    if (entry->writer.has_value()) all.back().writer = entry->writer->granted;
   }
   return all;
 }
@@ -314,10 +312,10 @@ bool ReplicaMap::IsPipelineBroken(ns::BlockId id) {
 void ReplicaMap::Evict(ns::BlockId id, Eviction how, std::optional<uint64_t> stamp) {
   const MonitorLock lock(*monitor_);
   const auto at = entries_.find(id);
-  if (at == entries_.end() || !at->second->interrupt) return;
-  if (stamp.has_value() && stamp != at->second->granted.generation_stamp) return;
+  if (at == entries_.end() || !at->second->writer.has_value()) return;
+  if (stamp.has_value() && stamp != at->second->writer->granted.generation_stamp) return;
   at->second->eviction = how;
-  std::exchange(at->second->interrupt, nullptr)();
+  std::exchange(at->second->writer, std::nullopt)->interrupt();
 }
 
 ReplicaMap::Totals ReplicaMap::GetTotals(const Disk* disk) {
@@ -341,7 +339,7 @@ ReplicaMap::Claim::~Claim() {
   entry_->taken = false;
   entry_->pipeline_broken = false;
   entry_->eviction = Eviction::kNone;
-  entry_->interrupt = nullptr;
+  entry_->writer.reset();
   if (is_use_) entry_->used = map_->env_->Now();
   if (entry_->disk == nullptr || (entry_->gone && entry_->files == nullptr))
     map_->entries_.erase(id_);
@@ -449,7 +447,7 @@ void ReplicaMap::Claim::MakeVisible(uint64_t bytes) {
 
 void ReplicaMap::Claim::EndInterrupts() {
   const MonitorLock lock(*map_->monitor_);
-  entry_->interrupt = nullptr;
+  entry_->writer.reset();
 }
 
 bool ReplicaMap::Claim::Recheck() {
@@ -476,10 +474,8 @@ ReplicaMap::Entry ReplicaMap::Claim::Clear(std::optional<uint64_t> final_bytes) 
   const MonitorLock lock(*map_->monitor_);
   while (entry_->loading) map_->monitor_->WaitUntil(kNever);
   if (final_bytes.has_value()) map_->Remember(id_, {entry_->block.generation_stamp, *final_bytes});
-  return std::exchange(*entry_, Entry{.taken = true,
-                                      .eviction = entry_->eviction,
-                                      .interrupt = entry_->interrupt,
-                                      .granted = entry_->granted});
+  return std::exchange(
+      *entry_, Entry{.taken = true, .eviction = entry_->eviction, .writer = entry_->writer});
 }
 
 void ReplicaMap::Claim::Remove(std::optional<uint64_t> final_bytes) {

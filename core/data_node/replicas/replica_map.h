@@ -58,11 +58,14 @@ class ReplicaMap {
 
   // The exclusive right to change one replica. Its destructor gives it back.
   class Claim;
-  // Waits until nobody else has the block. `interrupt`, if set, is called by any thread that wants
-  // it; then the owner must let go soon. DeadlineExceeded if the present owner does not. Such an
-  // owner is a writer, and `granted` has the file, stamp and volume of its token.
-  absl::StatusOr<Claim> Take(ns::BlockId id, std::function<void()> interrupt,
-                             const OpenBlock& granted = {});
+  // An owner that receives a block from a pipeline.
+  struct Writer {
+    OpenBlock granted;  // the file, stamp and volume of its token
+    // Called at most once, by any thread that wants the block. The owner must then let go soon.
+    std::function<void()> interrupt;
+  };
+  // Waits until nobody else has the block. DeadlineExceeded if the present owner does not let go.
+  absl::StatusOr<Claim> Take(ns::BlockId id, std::optional<Writer> writer = {});
   // Takes a replica if nobody has it, and if it still has the stamp of `listed`.
   std::optional<Claim> TakeIdle(const OpenBlock& listed);
   // Returns the replicas that nobody has used for so long. Their lengths may be missing.
@@ -120,8 +123,7 @@ class ReplicaMap {
     bool taken = false;
     bool pipeline_broken = false;
     Eviction eviction = Eviction::kNone;
-    std::function<void()> interrupt;
-    OpenBlock granted;  // to the writer, while `interrupt` is set
+    std::optional<Writer> writer;  // until it is interrupted
     Micros used;
   };
   struct FinalLength {
