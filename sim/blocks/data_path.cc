@@ -115,13 +115,16 @@ void RollUnderWriter(Site* site, uint64_t number,
 // Has the file of a live writer closed by a forced recovery, while its servers reach no
 // master. Once they are back, they must stop acknowledging bytes that no file gets. REQUIRES: there
 // are no faults, and recoveries wait for a dead server for `gone`.
-void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, Dice* dice) {
+// With `in_safe_mode`, they return while the masters are in it, and can act only afterwards.
+void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, bool in_safe_mode,
+                              Dice* dice, Threads* threads) {
   constexpr char kPath[] = "/forced";
   ContentWriter writer(site, number);
   if (!writer.Create(kPath, 1).ok() || !writer.AddBlock().ok()) return;
   if (dice->Percent(50) && !(writer.Fill(100, /*ends=*/true, /*fan_out=*/false).ok() &&
                              writer.Complete().ok() && writer.Append(kPath, false).ok()))
     return;
+  const Duration polls = 10 * site->options.poll_interval;
   std::optional<Micros> back;
   writer.KeepOpenWhile([&] {
     if (!back.has_value()) {
@@ -129,8 +132,16 @@ void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, Dice* 
       for (const std::string& id : writer.job().servers)
         site->servers.at(id)->CutOffMasters(2 * gone);
       (void)site->masters->Do(ns::RecoverLease{kPath, "recoverer"});
+      if (in_safe_mode) {
+        threads->Spawn([site, until_back = *back - site->world->now(), polls] {
+          Sleep(until_back - polls / 10);
+          (void)site->masters->Do(ns::SetSafeMode{.on = true});
+          Sleep(polls / 2);
+          (void)site->masters->Do(ns::SetSafeMode{.on = false});
+        });
+      }
     }
-    if (site->world->now() > *back + 10 * site->options.poll_interval)
+    if (site->world->now() > *back + (in_safe_mode ? 2 : 1) * polls)
       Violate("acknowledged-bytes", "a writer goes on after a forced recovery of its block");
     return true;
   });
@@ -334,7 +345,9 @@ void DataPath::StartWriterDrill() {
     Sleep(30 * kSecond);
     const uint64_t number = first_number_ + kDrillNumber;
     if (rolls) return RollUnderWriter(&site_, number, servers_, &dice_, &operator_);
-    ForceRecoveryUnderWriter(&site_, number, kTimeouts.gone, &dice_);
+    // In the other tiers, safe mode belongs to the workload.
+    const bool in_safe_mode = config_.options.part == Tier::kPipeline && dice_.Percent(50);
+    ForceRecoveryUnderWriter(&site_, number, kTimeouts.gone, in_safe_mode, &dice_, &operator_);
   });
 }
 

@@ -125,8 +125,8 @@ def test_a_fenced_stream_cannot_take_over_from_another_of_its_client(check, clus
     check.that("the file has the successor's bytes", tell("read /wal") == ("aacc" if successor == "idle" else "aabbcc"))
 
 
-@pytest.mark.parametrize("reopened", [False, True])
-def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, ask, tell, reopened):
+@pytest.mark.parametrize("meanwhile", ["nothing", "append", "safe-mode"])
+def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, ask, tell, meanwhile):
     cluster.start("namespace.data-server.gone-seconds=10", masters=1, data_servers=2)
     cluster.terminate("data-2")
     for command in "create /wal", "write /wal aa", "close /wal", "append /wal", "sync /wal bb", "move-stream /wal /fenced":
@@ -136,10 +136,16 @@ def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, as
     os.kill(server, signal.SIGSTOP)
     try:
         recover_lease(tell)
-        if reopened:
+        if meanwhile == "append":
             tell("append /wal")
+        if meanwhile == "safe-mode":
+            dfsadmin(cluster, "-safemode", "enter").must()
     finally:
         os.kill(server, signal.SIGCONT)
+    if meanwhile == "safe-mode":
+        log = cluster.directory / "log/data-1.log"
+        wait_for("a check in safe mode", lambda: "cannot check the leases of writers" in log.read_text())
+        dfsadmin(cluster, "-safemode", "leave").must()
     wait_for("a sync to fail", lambda: ask("sync /fenced cc").startswith("error "), 60)
     check.that("the file has its stored bytes", tell("read /wal") == "aa")
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/data_node/pipeline/block_salvage.h"
 #include "core/data_node/pipeline/replica_uploader.h"
@@ -88,16 +89,22 @@ absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& maste
 }
 
 absl::Status DropFencedWriters(const Context& context) {
+  absl::Status undecided;
   for (const ReplicaMap::Listed& one : context.replicas->List()) {
     if (!one.writer.has_value()) continue;
     const OpenBlock& block = *one.writer;
     MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
                          context.masters->FindBlock(block.file_id, block.id, &master_state));
-    if (!known.open || known.block.generation_stamp > block.generation_stamp)
-      JFS_RETURN_IF_ERROR(DropWriter(context, master_state, block).status());
+    if (known.open && known.block.generation_stamp <= block.generation_stamp) continue;
+    JFS_ASSIGN_OR_RETURN(const bool dropped, DropWriter(context, master_state, block));
+    if (!dropped) {
+      undecided = absl::FailedPreconditionError(
+          Concat("block ", block.id, " has a fenced writer, but the masters are read-only, ",
+                 "or another cluster may need its replica"));
+    }
   }
-  return absl::OkStatus();
+  return undecided;
 }
 
 absl::Status CleanReplicas(const Context& context) {

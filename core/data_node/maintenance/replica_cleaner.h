@@ -30,7 +30,8 @@ absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& maste
                                 const OpenBlock& block);
 
 // Does that for all such blocks, with one call to the masters for each writer. Their syncs would
-// otherwise go on to succeed, for bytes that no file gets.
+// otherwise go on to succeed, for bytes that no file gets. OK only if no such writer is left, so
+// the caller must repeat it after any error.
 absl::Status DropFencedWriters(const Context& context);
 
 // Disposes of all replicas that nobody has used for DataNodeOptions::cleanup_interval.
