@@ -273,10 +273,16 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
       recovery.reports.erase(poll.server);
     }
     std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
+    if (!task.has_value()) continue;
+    const bool writes = std::ranges::count(ns::ServersIn(state.writers), poll.server) > 0;
     // It may search the store and copy an object, which not all servers need do.
-    const bool spare = task.has_value() && task->forced && tasks.maintained.empty() &&
-                       std::ranges::count(ns::ServersIn(state.writers), poll.server) == 0;
-    if (task.has_value() && !spare) tasks.recoveries.push_back(*std::move(task));
+    if (task->forced && !writes && tasks.maintained.empty()) continue;
+    // A server that has just returned must not give up on its own replica.
+    if (task->forced && writes && !recovery.reports.contains(poll.server)) {
+      const Micros since = recovery.overdue.try_emplace(poll.server, now).first->second;
+      if (now - since < options_.recovery.straggler) task = RecoveryTask{state};
+    }
+    tasks.recoveries.push_back(*std::move(task));
   }
   while (!tasks.maintained.empty() && !suspects_.empty() &&
          tasks.suspects.size() < kSuspectsPerPoll) {

@@ -156,6 +156,8 @@ class BlockManager {
     uint64_t generation_stamp = 0;
     Micros began, polled;
     std::map<std::string, Report> reports;  // by server
+    // When a server of the pipeline, without a report, would first have had to force the recovery.
+    std::map<std::string, Micros> overdue;
   };
 
   // When the mirror has this sequence, it knows the blocks up to this stamp.

@@ -172,6 +172,19 @@ TEST_F(BlockManagerTest, ARecoveryAsksAllReplicas) {
 }
 
 // With the backend `ots`, a follower learns its cluster only when it takes over.
+TEST_F(BlockManagerTest, AServerThatReturnsLateIsAskedForItsReplicaBeforeItForces) {
+  TimeUntilForced();
+  EXPECT_EQ(PollAs("a").recoveries.at(0).action, Action::kReport);
+  EXPECT_EQ(ActionAfter("a", 5), Action::kStore);
+}
+
+TEST_F(BlockManagerTest, AServerThatCannotReportForcesAfterAll) {
+  TimeUntilForced();
+  PollAs("a");
+  now_ = now_ + RecoveryTimeouts().straggler;
+  EXPECT_EQ(PollAs("a").recoveries.at(0).action, Action::kClose);
+}
+
 TEST_F(BlockManagerTest, RefusedHeartbeatsAreNoSilence) {
   const uint64_t cluster = manager_.cluster();
   manager_.SetVolumes({});
