@@ -158,7 +158,7 @@ def measure(arguments):
     archives = [built / "{}/lib{}.a".format(*label[2:].split(":")) for label in libraries]
     with tempfile.TemporaryDirectory() as work:
         # What the simulator does not even link counts, too.
-        output_of("clang++-14", "-shared", "-o", f"{work}/core.so", "-Wl,--whole-archive",
+        output_of("clang++-22", "-shared", "-o", f"{work}/core.so", "-Wl,--whole-archive",
                   *filter(pathlib.Path.exists, archives), "-Wl,--no-whole-archive")
         passed = run_tiers(built / "sim/nssim", arguments, work)
         output_of("llvm-profdata-22", "merge", "-sparse", "-o", f"{work}/all", *pathlib.Path(work).glob("*.profraw"))
