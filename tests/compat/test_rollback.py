@@ -32,7 +32,10 @@ def test_rollback(check, work, cluster, witness):
         shutil.copytree(disk, work / disk.name, ignore=shutil.ignore_patterns("PLACE"))
     cluster("start")
     cluster.fs("-mkdir", *(f"/lost{number}" for number in range(100))).must()
-    if witness == "mirror":
+    if witness == "master":
+        # The other two are a quorum without it.
+        wait_for("the followers", lambda: cluster.jfs("-metaStatus", "-detail").out.count("behind=0") == 2)
+    elif witness == "mirror":
         cluster.wait_for_synced(120)
     elif has_data:
         cluster.wait_for_position_marker()
