@@ -98,6 +98,10 @@ bool MustReach(const RunOptions& run, Probe probe) {
   // Only the tier pipeline has these, or has them often.
   if (among({kRollingRestarts, kCapturesRead, kFencedStreams, kFencedWriters}))
     return run.part == Tier::kPipeline;
+  // Only the tier operator has these features.
+  if (among({kBytesPrefetched, kObjectsPending, kPendingObjectsRead, kServersRejoined,
+             kStagedCommits, kMountsIntruded}))
+    return run.part == Tier::kOperator;
   if (run.part) {
     if (run.part == Tier::kMirror)
       return among({kRecoveries, kRecoveriesResumed, kBackfills, kStaleWriters});
