@@ -16,15 +16,19 @@
 //
 // A response alone is not enough, because metadata can be copied: after a restore, a recovery or a
 // clone, several clusters have the same id and block store, and each may need data that another has
-// deleted. So a cluster deletes nothing unless it is live and its masters were not rolled back.
-// Then the owner of the store may delete any garbage, and a guest only what it wrote itself.
+// deleted. So a cluster deletes nothing unless it is live: not in safe mode, not a clone or an
+// unfinished recovery, and not superseded by another that has taken over its store or mirror. Nor
+// may its masters have been rolled back. The store's markers name one cluster as its owner, which
+// may delete any garbage. Any other is a guest, and deletes only garbage that it wrote itself.
 //
 // A stamp is a block's generation stamp, or the number in an object's name. Each cluster allocates
 // stamps in increasing order from its own random start, so a stamp tells which cluster wrote the
-// data. See docs/internals/decisions/0029-authority.md for the alternatives.
+// data. That start is the cluster's branch, within its lineage: a number that each recovery,
+// restore and rescue increases. See docs/internals/decisions/0029-authority.md for alternatives.
 namespace jfs::blocks {
 
-// Returns whether one cluster allocated both stamps, and `later` is not before `earlier`.
+// Returns whether `later` is not before `earlier`, and so near (2^32) that one cluster very
+// probably allocated both.
 bool FollowsInSameCluster(uint64_t later, uint64_t earlier);
 
 // How far a cluster had progressed when a data server saw it, or recorded it in the block store.
@@ -41,18 +45,19 @@ struct ObservedPosition {
 struct MasterState {
   ns::Position position = ns::Position::Of(1, 0);
   ns::ClusterMode cluster_mode = {};
-  uint64_t mirrored_stamp = UINT64_MAX;         // see MasterResponse
-  ns::Position oldest_retained = {UINT64_MAX};  // likewise
+  uint64_t mirrored_stamp = UINT64_MAX;  // the mirror knows the blocks opened up to this stamp
+  ns::Position oldest_retained = {UINT64_MAX};  // of the history in a bucket's mirror
 
   Owner cluster() const { return {cluster_mode.branch, position.lineage()}; }
   ObservedPosition observed_position() const;
   // Returns whether the cluster runs background work on the store: it is neither superseded, nor a
-  // clone, nor an unfinished recovery.
+  // clone, nor an unfinished recovery. In safe mode it acts, but is not live.
   bool acts() const;
   // Returns whether this cluster allocated the stamp, possibly after this response.
   bool Owns(uint64_t stamp) const;
-  // Returns whether the masters also know what was done under that stamp. A clone, an unfinished
-  // recovery and a rolled-back cluster have the identity of a history that went on without them.
+  // Returns whether the masters also know what was done under that stamp. A clone and an
+  // unfinished recovery have the identity of a history that went on without them. So has a cluster
+  // that was rolled back, which the caller must exclude.
   bool Knows(uint64_t stamp) const { return acts() && Owns(stamp); }
   // Returns whether the mirror has not recorded the replica's block yet. A cluster that is
   // recovered from the mirror would not look for the block's object, so the replica must stay for
@@ -63,7 +68,8 @@ struct MasterState {
   // Returns whether a replica is not stale: it was written under `block_stamp`, or under a later
   // stamp of the same or of this cluster. A higher stamp of an unrelated cluster does not count.
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
-  // For MasterLink::IsWriterOf, which also excludes a rollback.
+  // Returns whether a replica with this stamp begins with the bytes of a capture: the state of an
+  // open block that a snapshot has recorded. The caller must exclude a rollback.
   bool MayBeWriterOf(const ns::Capture& capture, uint64_t stamp) const;
 };
 
@@ -108,8 +114,8 @@ class Authority {
   bool MayExpireHistory() const { return believed_; }
   // Whether an object may be deleted that the master lists as garbage.
   bool MayDeleteGarbage(uint64_t stamp) const;
-  // Whether an object may be deleted that the master does not know. This cluster's objects with
-  // stamps from `before_stamp` on may still be being written.
+  // Whether an object may be deleted that the master does not know; only the owner may. Its objects
+  // with stamps from `before_stamp` on may still be being written.
   bool MayDeleteOrphan(uint64_t stamp, uint64_t before_stamp) const;
   // Whether a replica with this generation stamp may be removed, given that the master has recorded
   // its bytes as stored or no longer needs them.
