@@ -84,6 +84,12 @@ def text_of(branch, end=None):
     return " ".join(span)[branch.column - 1:]
 
 
+def is_constant(function, region, sources):
+    """Clang reports the condition of `while (true)`, and of a macro's `while (false)`, as a branch."""
+    file, line = sources.locate(function["filenames"][region[6]], region[0])
+    return lines_of(ROOT / file)[line - 1][region[1] - 1:region[3] - 1] in ("true", "false", "0")
+
+
 def read_function(function, sources):
     """Yields (branch, its text, times true, times false). A macro's branches are at its use."""
     uses = {region[6]: region for region in function["regions"] if region[7] == 1}
@@ -94,7 +100,7 @@ def read_function(function, sources):
             place = uses[file_id]
             file_id = place[5]
         file, line = sources.locate(function["filenames"][file_id], place[0])
-        if file.startswith("core/") and not file.startswith("core/kv/watched/"):
+        if file.startswith("core/") and not file.startswith("core/kv/watched/") and not is_constant(function, region, sources):
             branch = Branch(file, line, place[1], inner)
             yield branch, text_of(branch, (line + place[2] - place[0], place[3] - 1)), region[4], region[5]
 
@@ -227,8 +233,11 @@ def main():
               and percents[folder] < float(floor) - max(0.3 if folder == "core" else 1.5, 100 / totals[folder])]
     for folder in fallen:
         print(f"FAILED: {folder} had {floors[folder]} %. Find the new gaps with --missed, and add faults that reach them.")
-    failed = len(fallen) + (not passed)
-    print(f"{len(floors) + 1 - failed} passed, {failed} failed")
+    new = [folder for folder in percents if floors and folder not in floors]
+    for folder in new:
+        print(f"FAILED: {folder} has no floor. Add it with --record.")
+    failed = len(fallen) + len(new) + (not passed)
+    print(f"{len(floors) + len(new) + 1 - failed} passed, {failed} failed")
     return 1 if failed else 0
 
 
