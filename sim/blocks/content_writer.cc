@@ -114,8 +114,10 @@ absl::Status ContentWriter::AppendAgain() {
   Sleep(dice_.Between(kSecond, 3 * kSecond));
   JFS_RETURN_IF_ERROR(Reopen(/*new_block=*/false));
   const bool idle = dice_.Percent(30) || !last_.has_value();
-  if (!idle)
-    JFS_RETURN_IF_ERROR(Fill(last_->bytes + dice_.Between(0, 1500), dice_.Percent(50), false));
+  if (!idle) {
+    const bool ends = dice_.Percent(50);
+    JFS_RETURN_IF_ERROR(Fill(last_->bytes + dice_.Between(0, 1500), ends, /*fan_out=*/false));
+  }
   if (!fenced.servers.empty()) {
     std::set<std::string> excluded;
     BlockStreamer(site_, &dice_, fenced, &excluded).Run().IgnoreError();
