@@ -42,7 +42,8 @@ TIERS = {
     "slots": (["--tier", "slots"], 5_000),
 }
 # Fuzz targets cover these: functions with such a name, and files that only decode.
-DECODER = re.compile(r"Decode|Parse|FromWire|Unpack|IsKnownCode|mirror::RowReader::|ots::.*(Take\w+\(|Reader::)|codec(_\w+)?\.(cc|h)$")
+DECODER = re.compile(r"Decode|Parse|FromWire|Unpack|IsKnownCode|EmplaceAlternative|mirror::RowReader::|ots::.*(Take\w+\(|Reader::)"
+                     r"|codec(_\w+)?\.(cc|h)$")
 
 Branch = collections.namedtuple("Branch", "file line column inner")
 

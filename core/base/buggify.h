@@ -33,7 +33,8 @@ class Buggify {
   // Returns random numbers for the buggify point if it strikes. `occasion` must differ from one
   // attempt at something to the next, or the buggify point could strike for ever.
   std::optional<Random> Draw(BuggifyPoint point, uint64_t occasion) const {
-    if (!kCompiledIn || seed_ == 0) return std::nullopt;
+    if constexpr (!kCompiledIn) return std::nullopt;
+    if (seed_ == 0) return std::nullopt;
     const uint64_t own = Mix64(Mix64(seed_) + static_cast<uint64_t>(point));
     Random random(own ^ Mix64(occasion));
     if (own % 2 == 0 || !random.Chance(1, 3)) return std::nullopt;
