@@ -105,9 +105,10 @@ absl::StatusOr<PathEvent> ChooseDeletion(const PathHistory& history, const std::
           mirror::PositionText(event->moment.position - 1)));
     }
   }
-  return absl::NotFoundError(Concat(
-      "there is no such deletion of the cluster's path ", EscapeName(path), ". ",
-      DescribeSpan(history), " For an earlier state of the path, use nameraft restore --at"));
+  return absl::NotFoundError(
+      Concat("there is no such deletion of the cluster's path ", EscapeName(path), ". ",
+             DescribeSpan(history),
+             " Check the path. If it still exists, nameraft restore --at gives an earlier state"));
 }
 
 std::string DescribeCounts(const Counts& counts) {

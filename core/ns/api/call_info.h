@@ -16,8 +16,7 @@ namespace jfs::ns {
 // What a call works on, and so which function executes it.
 enum class Scope : uint8_t {
   // One namespace, with `Execute` or `Answer` (operations.h). Safe mode refuses such a command,
-  // with
-  // the text of its `SafeModeText()`: what it would do, as HDFS writes it, even without a space.
+  // and quotes its `SafeModeText()`: what it would do, in HDFS's exact words.
   kNamespace,
   // The whole cluster, whatever namespace the request names: `ExecuteForCluster` or `Answer`.
   kCluster,
