@@ -1,6 +1,10 @@
 #include "sim/blocks/master_client.h"
 
+#include <optional>
+#include <utility>
+
 #include "core/base/status_macros.h"
+#include "sim/oracle/violation.h"
 
 namespace jfs::sim {
 
@@ -10,7 +14,11 @@ absl::StatusOr<blocks::MasterResponse> RespondToDataServer(
   JFS_RETURN_IF_ERROR(answer.status());
   if (answer->reply.code != ns::Code::kOk)
     return absl::FailedPreconditionError("the masters refuse");
-  return answer->manager->Respond(request, answer->reply, now);
+  // The encoding leaves out some fields, which a data server must then do without.
+  std::optional<blocks::MasterResponse> received = blocks::DecodeMasterResponse(
+      blocks::EncodeMasterResponse(answer->manager->Respond(request, answer->reply, now)));
+  if (!received.has_value()) Violate("pipeline", "a data server cannot decode a response");
+  return *std::move(received);
 }
 
 std::unique_ptr<blocks::LeaderClient> MasterClient::PinnedTo(const net::HostPort& address,
