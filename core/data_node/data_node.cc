@@ -276,11 +276,16 @@ absl::Status DataNode::PollMasters() {
 }
 
 absl::Status DataNode::CheckWriters() {
-  if (const MonitorLock lock(*monitor_); !std::exchange(was_away_, false)) return absl::OkStatus();
-  const absl::Status checked = DropFencedWriters(context_);
-  const MonitorLock lock(*monitor_);
-  if (!checked.ok()) was_away_ = true;
-  return checked;
+  const auto was_away = [this] {
+    const MonitorLock lock(*monitor_);
+    return std::exchange(was_away_, false);
+  };
+  if (was_away()) {
+    for (const ReplicaMap::Listed& one : replicas_->List()) {
+      if (one.writer.has_value()) unchecked_writers_.insert(one.writer->id);
+    }
+  }
+  return DropFencedWriters(context_, &unchecked_writers_);
 }
 
 DataServerInfo DataNode::Describe() {

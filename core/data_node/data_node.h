@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -89,12 +90,13 @@ class DataNode {
   // See ReplicaMap::BeginAt. Only for Refresh.
   Owner begun_for_;
   uint64_t begun_at_ = UINT64_MAX;
-  const std::unique_ptr<Monitor> monitor_;  // guards all below
-  bool announced_ = false;                  // it has tried all that comes before the first client
+  std::set<ns::BlockId> unchecked_writers_;  // only for CheckWriters
+  const std::unique_ptr<Monitor> monitor_;   // guards all below
+  bool announced_ = false;                   // it has tried all that comes before the first client
   std::vector<uint32_t> maintained_;
   uint32_t other_servers_ = 0;
   Micros polled_;          // when the masters last answered a poll
-  bool was_away_ = false;  // its writers have not been checked since a long silence
+  bool was_away_ = false;  // CheckWriters has not run since a long silence
 };
 
 }  // namespace jfs::blocks

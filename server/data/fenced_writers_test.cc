@@ -1,3 +1,5 @@
+#include <set>
+
 #include "gtest/gtest.h"
 
 #include "core/data_node/maintenance/replica_cleaner.h"
@@ -18,7 +20,7 @@ class FencedWritersTest : public testing::Test {
   FencedWritersTest() { EXPECT_EQ(node_.volumes().Refresh(), absl::OkStatus()); }
 
   // The writer is setting up its pipeline, and has yet to replace the replica of an earlier one.
-  bool IsDropped(bool open, uint64_t masters_stamp) {
+  bool IsDropped(bool open, uint64_t masters_stamp, ns::BlockId listed = kBlock) {
     fake_.SetBlock({.file_id = kFileId, .block = {kBlock, masters_stamp}, .open = open});
     blocks::OpenBlock block = {.file_id = kFileId,
                                .id = kBlock,
@@ -28,7 +30,9 @@ class FencedWritersTest : public testing::Test {
     auto claim = *node_.context().replicas->Take(kBlock, {{block, [&] { dropped = true; }}});
     block.generation_stamp -= 4;
     EXPECT_EQ(claim.Create(block, 0, /*hidden=*/false), absl::OkStatus());
-    EXPECT_EQ(blocks::DropFencedWriters(node_.context()), absl::OkStatus());
+    std::set<ns::BlockId> unchecked = {listed};
+    EXPECT_EQ(blocks::DropFencedWriters(node_.context(), &unchecked), absl::OkStatus());
+    EXPECT_TRUE(unchecked.empty());
     return dropped;
   }
 
@@ -42,6 +46,7 @@ TEST_F(FencedWritersTest, AWriterIsJudgedByItsTokenAndNotByTheReplica) {
   EXPECT_FALSE(IsDropped(/*open=*/true, kGranted - 1)) << "before its updatePipeline";
   EXPECT_TRUE(IsDropped(/*open=*/true, kGranted + 1)) << "another writer has the block";
   EXPECT_TRUE(IsDropped(/*open=*/false, kGranted));
+  EXPECT_FALSE(IsDropped(/*open=*/false, kGranted, /*listed=*/kBlock + 1));
 }
 
 }  // namespace

@@ -112,36 +112,40 @@ void RollUnderWriter(Site* site, uint64_t number,
   site->probes->Hit(Probe::kRollingRestarts);
 }
 
+constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
+
 // Has the file of a live writer closed by a forced recovery, while its servers reach no
 // master. Once they are back, they must stop acknowledging bytes that no file gets. REQUIRES: there
-// are no faults, and recoveries wait for a dead server for `gone`.
-// With `in_safe_mode`, they return while the masters are in it, and can act only afterwards.
-void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, bool in_safe_mode,
-                              Dice* dice, Threads* threads) {
+// are no faults. With `in_safe_mode`, they return while the masters are in it, and can act only
+// afterwards.
+void ForceRecoveryUnderWriter(Site* site, uint64_t number, bool in_safe_mode, Dice* dice,
+                              Threads* threads) {
   constexpr char kPath[] = "/forced";
   ContentWriter writer(site, number);
   if (!writer.Create(kPath, 1).ok() || !writer.AddBlock().ok()) return;
   if (dice->Percent(50) && !(writer.Fill(100, /*ends=*/true, /*fan_out=*/false).ok() &&
                              writer.Complete().ok() && writer.Append(kPath, false).ok()))
     return;
-  const Duration polls = 10 * site->options.poll_interval;
+  constexpr Duration kAbsence = 2 * kTimeouts.gone;
+  const Duration poll = site->options.poll_interval;
+  const Duration safe_mode_lasts = 5 * poll, fails_within = (in_safe_mode ? 20 : 10) * poll;
   std::optional<Micros> back;
   writer.KeepOpenWhile([&] {
     if (!back.has_value()) {
-      back = site->world->now() + 2 * gone;
+      back = site->world->now() + kAbsence;
       for (const std::string& id : writer.job().servers)
-        site->servers.at(id)->CutOffMasters(2 * gone);
+        site->servers.at(id)->CutOffMasters(kAbsence);
       (void)site->masters->Do(ns::RecoverLease{kPath, "recoverer"});
       if (in_safe_mode) {
-        threads->Spawn([site, until_back = *back - site->world->now(), polls] {
-          Sleep(until_back - polls / 10);
+        threads->Spawn([site, until_back = *back - site->world->now(), poll, safe_mode_lasts] {
+          Sleep(until_back - poll);
           (void)site->masters->Do(ns::SetSafeMode{.on = true});
-          Sleep(polls / 2);
+          Sleep(safe_mode_lasts);
           (void)site->masters->Do(ns::SetSafeMode{.on = false});
         });
       }
     }
-    if (site->world->now() > *back + (in_safe_mode ? 2 : 1) * polls)
+    if (site->world->now() > *back + fails_within)
       Violate("acknowledged-bytes", "a writer goes on after a forced recovery of its block");
     return true;
   });
@@ -150,7 +154,6 @@ void ForceRecoveryUnderWriter(Site* site, uint64_t number, Duration gone, bool i
     site->probes->Hit(Probe::kFencedWriters);
 }
 
-constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
 constexpr Duration kShortGcDelay = kSecond, kLongGcDelay = 25 * kSecond;
 // Servers, writers and readers have the numbers below these.
 constexpr uint64_t kRehearsalNumber = 50, kDrillNumber = 51, kNumbersPerCluster = 300;
@@ -347,7 +350,7 @@ void DataPath::StartWriterDrill() {
     if (rolls) return RollUnderWriter(&site_, number, servers_, &dice_, &operator_);
     // In the other tiers, safe mode belongs to the workload.
     const bool in_safe_mode = config_.options.part == Tier::kPipeline && dice_.Percent(50);
-    ForceRecoveryUnderWriter(&site_, number, kTimeouts.gone, in_safe_mode, &dice_, &operator_);
+    ForceRecoveryUnderWriter(&site_, number, in_safe_mode, &dice_, &operator_);
   });
 }
 

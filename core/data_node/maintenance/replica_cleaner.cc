@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -88,10 +89,12 @@ absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& maste
   return true;
 }
 
-absl::Status DropFencedWriters(const Context& context) {
+absl::Status DropFencedWriters(const Context& context, std::set<ns::BlockId>* unchecked) {
+  if (unchecked->empty()) return absl::OkStatus();
   absl::Status undecided;
+  std::set<ns::BlockId> spared;
   for (const ReplicaMap::Listed& one : context.replicas->List()) {
-    if (!one.writer.has_value()) continue;
+    if (!one.writer.has_value() || !unchecked->contains(one.writer->id)) continue;
     const OpenBlock& block = *one.writer;
     MasterState master_state;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
@@ -99,11 +102,13 @@ absl::Status DropFencedWriters(const Context& context) {
     if (known.open && known.block.generation_stamp <= block.generation_stamp) continue;
     JFS_ASSIGN_OR_RETURN(const bool dropped, DropWriter(context, master_state, block));
     if (!dropped) {
+      spared.insert(block.id);
       undecided = absl::FailedPreconditionError(
           Concat("block ", block.id, " has a fenced writer, but the masters are read-only, ",
                  "or another cluster may need its replica"));
     }
   }
+  *unchecked = std::move(spared);
   return undecided;
 }
 

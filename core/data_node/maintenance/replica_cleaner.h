@@ -1,6 +1,8 @@
 #ifndef CORE_DATA_NODE_MAINTENANCE_REPLICA_CLEANER_H_
 #define CORE_DATA_NODE_MAINTENANCE_REPLICA_CLEANER_H_
 
+#include <set>
+
 #include "absl/status/status.h"
 
 #include "core/data_node/context/context.h"
@@ -29,10 +31,10 @@ absl::Status PreserveReplica(const Context& context, const MasterState& master_s
 absl::StatusOr<bool> DropWriter(const Context& context, const MasterState& master_state,
                                 const OpenBlock& block);
 
-// Does that for all such blocks, with one call to the masters for each writer. Their syncs would
-// otherwise go on to succeed, for bytes that no file gets. OK only if no such writer is left, so
-// the caller must repeat it after any error.
-absl::Status DropFencedWriters(const Context& context);
+// Does that for all such blocks among *unchecked, with one call to the masters for each writer.
+// Their syncs would otherwise go on to succeed, for bytes that no file gets. After an error,
+// *unchecked has the blocks for which the caller must repeat it; otherwise it is empty.
+absl::Status DropFencedWriters(const Context& context, std::set<ns::BlockId>* unchecked);
 
 // Disposes of all replicas that nobody has used for DataNodeOptions::cleanup_interval.
 absl::Status CleanReplicas(const Context& context);
