@@ -272,16 +272,15 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
     } else {
       recovery.reports.erase(poll.server);
     }
+    const bool writes = std::ranges::count(ns::ServersIn(state.writers), poll.server) > 0;
+    if (writes) {
+      Recovery::Polls& polls = recovery.polls.try_emplace(poll.server, now, now).first->second;
+      if (now > std::exchange(polls.last, now) + DataServerRegistry::kSilence) polls.first = now;
+    }
     std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
     if (!task.has_value()) continue;
-    const bool writes = std::ranges::count(ns::ServersIn(state.writers), poll.server) > 0;
     // It may search the store and copy an object, which not all servers need do.
     if (task->forced && !writes && tasks.maintained.empty()) continue;
-    // A server that has just returned must not give up on its own replica.
-    if (task->forced && writes && !recovery.reports.contains(poll.server)) {
-      const Micros since = recovery.overdue.try_emplace(poll.server, now).first->second;
-      if (now - since < options_.recovery.straggler) task = RecoveryTask{state};
-    }
     tasks.recoveries.push_back(*std::move(task));
   }
   while (!tasks.maintained.empty() && !suspects_.empty() &&
@@ -304,8 +303,14 @@ std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
       asked_since = report->second.at + kReportLifetime;
       if (now <= asked_since) one.report = report->second.replica;
     }
-    // A server can send heartbeats, and still be unable to read its disk.
     if (one.report.has_value()) continue;
+    // However long it was away, it has only just been asked for its replica.
+    if (const auto polls = recovery.polls.find(writer);
+        polls != recovery.polls.end() && now < polls->second.first + options_.recovery.straggler) {
+      one.alive = true;
+      continue;
+    }
+    // A server can send heartbeats, and still be unable to read its disk.
     one.silence = std::max(servers_.SilenceOf(writer), now - asked_since);
     if (one.silence == DataServerRegistry::kForever) continue;
     // After a long outage of a rack, the first server that is back must not end all recoveries.

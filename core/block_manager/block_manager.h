@@ -153,11 +153,14 @@ class BlockManager {
       ReplicaReport replica;
       Micros at;
     };
+    // The first and the latest of a server's polls without a long gap.
+    struct Polls {
+      Micros first, last;
+    };
     uint64_t generation_stamp = 0;
     Micros began, polled;
     std::map<std::string, Report> reports;  // by server
-    // When a server of the pipeline, without a report, would first have had to force the recovery.
-    std::map<std::string, Micros> overdue;
+    std::map<std::string, Polls> polls;     // by server of the pipeline
   };
 
   // When the mirror has this sequence, it knows the blocks up to this stamp.

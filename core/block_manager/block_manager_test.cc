@@ -54,6 +54,12 @@ class BlockManagerTest : public testing::Test {
         .recoveries.at(0)
         .action;
   }
+  void Pass(Duration time, std::initializer_list<const char*> alive) {
+    for (const Micros end = now_ + time; now_ < end; manager_.servers().Expire(now_)) {
+      now_ = now_ + kSecond;
+      for (const char* const id : alive) Heartbeat(id);
+    }
+  }
   // Only the server c is alive meanwhile.
   Duration TimeUntilForced() {
     const Micros began = now_;
@@ -171,10 +177,13 @@ TEST_F(BlockManagerTest, ARecoveryAsksAllReplicas) {
   EXPECT_EQ(ActionAfter("a", 5), Action::kStore);
 }
 
-// With the backend `ots`, a follower learns its cluster only when it takes over.
-TEST_F(BlockManagerTest, AServerThatReturnsLateIsAskedForItsReplicaBeforeItForces) {
-  TimeUntilForced();
-  EXPECT_EQ(PollAs("a").recoveries.at(0).action, Action::kReport);
+TEST_F(BlockManagerTest, NobodyForcesBeforeAServerThatHasReturnedCouldReport) {
+  for (int absence = 0; absence < 2; ++absence) {
+    TimeUntilForced();
+    EXPECT_EQ(PollAs("a").recoveries.at(0).action, Action::kReport) << absence;
+    EXPECT_THAT(PollAs("c").recoveries, IsEmpty()) << absence;
+    Pass(DataServerRegistry::kSilence + kSecond, {"c"});
+  }
   EXPECT_EQ(ActionAfter("a", 5), Action::kStore);
 }
 
@@ -185,6 +194,7 @@ TEST_F(BlockManagerTest, AServerThatCannotReportForcesAfterAll) {
   EXPECT_EQ(PollAs("a").recoveries.at(0).action, Action::kClose);
 }
 
+// With the backend `ots`, a follower learns its cluster only when it takes over.
 TEST_F(BlockManagerTest, RefusedHeartbeatsAreNoSilence) {
   const uint64_t cluster = manager_.cluster();
   manager_.SetVolumes({});
@@ -313,28 +323,22 @@ TEST_F(BlockManagerTest, PipelinesAndReplacements) {
 }
 
 TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
-  const auto pass = [&](Duration time, std::initializer_list<const char*> alive) {
-    for (const Micros end = now_ + time; now_ < end; manager_.servers().Expire(now_)) {
-      now_ = now_ + kSecond;
-      for (const char* const id : alive) Heartbeat(id);
-    }
-  };
   Micros asked;
   const auto replace = [&] {
     return manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, 0, asked, now_);
   };
-  pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c"});
+  Pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c"});
   asked = now_;
   EXPECT_FALSE(replace().expected);
 
   manager_.servers().Leave("c");
-  pass(60 * kSecond, {"a", "b"});
+  Pass(60 * kSecond, {"a", "b"});
   EXPECT_TRUE(replace().expected);
-  pass(kSecond, {"a", "b", "c"});
+  Pass(kSecond, {"a", "b", "c"});
   EXPECT_EQ(replace().server->id, "c");
 
   manager_.servers().Leave("c");
-  pass(DataServerRegistry::kAwaited, {"a", "b"});
+  Pass(DataServerRegistry::kAwaited, {"a", "b"});
   EXPECT_FALSE(replace().expected);
 }
 
