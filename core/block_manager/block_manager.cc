@@ -490,8 +490,26 @@ BlockManager::Replacement BlockManager::ChooseReplacement(
       restarting += servers_.IsRestarting(server.id) ? 1 : 0;
   }
   // The writers of a smaller cluster do not insist on a replacement.
-  return {.expected =
-              expected || (restarting > 0 && servers_.CountReady() + restarting >= kMaxPipeline)};
+  if (expected || (restarting > 0 && servers_.CountReady() + restarting >= kMaxPipeline))
+    return {.expected = true};
+  if (WritersReplication(kMaxPipeline) < kMaxPipeline) return {};
+  // Only the writer can tell a server that is paused from one that has ended.
+  for (const DataServerInfo* const server : FindSilent()) {
+    const auto has_its_address = [server](const auto& one) { return server->HasAddressOf(one); };
+    if (!excluded.contains(server->id) && std::ranges::none_of(pipeline, has_its_address))
+      return {.silent = server};
+  }
+  return {};
+}
+
+std::vector<const DataServerInfo*> BlockManager::FindSilent() const {
+  std::vector<const DataServerInfo*> silent;
+  for (const DataServerInfo& server : servers_.dead()) {
+    if (server.takes_replicas() && server.left == Micros() &&
+        servers_.SilenceOf(server.id) < options_.recovery.gone)
+      silent.push_back(&server);
+  }
+  return silent;
 }
 
 uint32_t BlockManager::WritersReplication(uint32_t replication) const {

@@ -342,6 +342,24 @@ TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
   EXPECT_FALSE(replace().expected);
 }
 
+TEST_F(BlockManagerTest, ASilentServerIsTheLastResortUntilItIsGone) {
+  const auto last_resort = [&](const std::set<std::string>& failed = {}) {
+    const DataServerInfo* const server =
+        manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, failed, 0, now_, now_).silent;
+    return server == nullptr ? "" : server->id;
+  };
+  Pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c", "d"});
+  Pass(DataServerRegistry::kSilence, {"a", "b", "d"});
+  EXPECT_EQ(last_resort(), "") << "a live one comes first";
+  Pass(DataServerRegistry::kSilence, {"a", "b"});
+  EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b");
+  EXPECT_EQ(last_resort(), "c");
+  EXPECT_EQ(last_resort({"c"}), "d");
+  EXPECT_EQ(last_resort({"c", "d"}), "");
+  Pass(RecoveryTimeouts().gone, {"a", "b"});
+  EXPECT_EQ(last_resort(), "");
+}
+
 TEST_F(BlockManagerTest, DrainsByOrderOrExcludeList) {
   Heartbeat("a");
   EXPECT_TRUE(absl::IsFailedPrecondition(manager_.Drain("a", true, now_).status()));

@@ -10,7 +10,7 @@ import shutil
 import signal
 import socket
 import threading
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from subprocess import PIPE
 
 import pytest
@@ -148,6 +148,28 @@ def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, as
         dfsadmin(cluster, "-safemode", "leave").must()
     wait_for("a sync to fail", lambda: ask("sync /fenced cc").startswith("error "), 60)
     check.that("the file has its stored bytes", tell("read /wal") == "aa")
+
+
+@pytest.mark.parametrize("ask", ["dfs.client.block.write.locateFollowingBlock.retries=5"], indirect=True)
+def test_writers_wait_for_silent_servers(check, cluster, tell):
+    """As with HDFS, whose NameNode hands out a silent DataNode for ten minutes."""
+    cluster.start(masters=1, data_servers=3)
+    for command in "create /wal", "write /wal aa", "close /wal", "create /new":
+        tell(command)
+    for numbers, commands in ((1,), ("append /wal", "sync /wal bb", "close /wal")), ((1, 2, 3), ("sync /new cc", "close /new")):
+        servers = [cluster.files.daemon(f"data-{number}", []).pid for number in numbers]
+        with ThreadPoolExecutor() as pool:
+            try:
+                for server in servers:
+                    os.kill(server, signal.SIGSTOP)
+                wait_for("the masters to miss them", lambda: not any(describe(cluster, number) for number in numbers))
+                written = pool.submit(lambda: [tell(command) for command in commands])
+                check.that("the writer waits", not wait([written], 3).done)
+            finally:
+                for server in servers:
+                    os.kill(server, signal.SIGCONT)
+            written.result()
+    check.that("the files have their bytes", (tell("read /wal"), tell("read /new")) == ("aabb", "cc"))
 
 
 def test_a_rollback_does_not_hide_what_an_appender_has_synced(check, work, cluster, tell):

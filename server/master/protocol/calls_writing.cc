@@ -172,7 +172,12 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
 
 Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   if (reply.code == ns::Code::kNoDataServers && facts.block_manager.servers().awaited()) {
-    return Failed(NoServerNowError());
+    // With a client's six attempts, that is more than the minute that it would wait in HDFS.
+    constexpr Duration kWaitForSilent = 10 * kSecond;
+    return {.error = NoServerNowError(),
+            .provisional = facts.now < plan.asked + kWaitForSilent &&
+                           facts.block_manager.servers().CountReady() == 0 &&
+                           !facts.block_manager.FindSilent().empty()};
   }
   if (reply.code == ns::Code::kPreviousBlockMismatch) {
     // The namespace does not know its pool, but the error has to name the client's block with the
@@ -222,6 +227,7 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
   }
   if (!IsLongEnough(facts, in.src(), out.server, NoServerNowError(), plan)) return;
   plan->favors_nodes = in.favorednodes_size() > 0;
+  plan->asked = facts.now;
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
 }
@@ -374,10 +380,12 @@ bool AddPipeline(const ServiceFacts& facts, Micros asked,
                                                            : StorageIdOf(id));
   }
   for (uint32_t i = 0; i < in.numadditionalnodes() && out->locs_size() < kMaxWriters; ++i) {
-    const auto [server, expected] =
+    auto [server, expected, silent] =
         facts.block_manager.ChooseReplacement(pipeline, failed, facts.rotation, asked, facts.now);
     const uint32_t enough = facts.options.clients_min_replication;
-    if (server == nullptr) return expected && i == 0 && (enough == 0 || pipeline.size() < enough);
+    const bool needed = i == 0 && (enough == 0 || pipeline.size() < enough);
+    if (server == nullptr && needed) server = silent;
+    if (server == nullptr) return expected && needed;
     pipeline.push_back(*server);
     AddLocation(*server, out);
   }

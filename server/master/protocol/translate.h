@@ -76,7 +76,7 @@ struct ServiceFacts {
 struct Answer {
   std::string response;  // serialized response message, if there is no error
   std::optional<rpc::IpcError> error;
-  // The same reply may soon make a better answer. Only HA clients would retry, so hold the call.
+  // The client would give up too early, or not retry at all, so hold the call and ask again.
   bool provisional = false;
 };
 
@@ -159,7 +159,7 @@ struct Plan {
   uint32_t subjects_checksum = 0;
   uint64_t block_bytes = 0;           // size of the block that the call is about
   uint64_t cookie = 0;                // where the client goes on: a corrupt block, or a position
-  Micros asked = {};                  // getAdditionalDatanode: when
+  Micros asked = {};                  // when, if the answer can be provisional
   std::string request;                // serialized, if the answer repeats much of it
   std::optional<uint64_t> range_end;  // getBlockLocations from offset 0
   int report_type = 0;                // a DatanodeReportTypeProto
