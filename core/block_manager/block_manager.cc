@@ -494,22 +494,18 @@ BlockManager::Replacement BlockManager::ChooseReplacement(
     return {.expected = true};
   if (WritersReplication(kMaxPipeline) < kMaxPipeline) return {};
   // Only the writer can tell a server that is paused from one that has ended.
-  for (const DataServerInfo* const server : FindSilent()) {
-    const auto has_its_address = [server](const auto& one) { return server->HasAddressOf(one); };
-    if (!excluded.contains(server->id) && std::ranges::none_of(pipeline, has_its_address))
-      return {.silent = server};
+  for (const DataServerInfo& server : servers_.dead()) {
+    const auto has_its_address = [&](const auto& member) { return server.HasAddressOf(member); };
+    if (IsSilent(server) && server.takes_replicas() && !excluded.contains(server.id) &&
+        std::ranges::none_of(pipeline, has_its_address))
+      return {.silent = &server};
   }
   return {};
 }
 
-std::vector<const DataServerInfo*> BlockManager::FindSilent() const {
-  std::vector<const DataServerInfo*> silent;
-  for (const DataServerInfo& server : servers_.dead()) {
-    if (server.takes_replicas() && server.left == Micros() &&
-        servers_.SilenceOf(server.id) < options_.recovery.gone)
-      silent.push_back(&server);
-  }
-  return silent;
+bool BlockManager::IsSilent(const DataServerInfo& server) const {
+  return servers_.FindLive(server.id) == nullptr && server.left == Micros() &&
+         servers_.SilenceOf(server.id) < options_.recovery.gone;
 }
 
 uint32_t BlockManager::WritersReplication(uint32_t replication) const {

@@ -119,15 +119,15 @@ class BlockManager {
   struct Replacement {
     const DataServerInfo* server = nullptr;
     bool expected = false;  // there is none, but the writer should wait
-    // If neither: one of FindSilent, for a writer that would otherwise fail.
+    // If neither: a silent one, for a writer that would otherwise fail.
     const DataServerInfo* silent = nullptr;
   };
   Replacement ChooseReplacement(const std::vector<DataServerInfo>& pipeline,
                                 const std::set<std::string>& failed, uint64_t sequence,
                                 Micros asked, Micros now) const;
-  // Returns the servers that took replicas until their heartbeats ceased without notice, and that
-  // do not count as gone yet. They may only be paused. A NameNode would still hand them to writers.
-  std::vector<const DataServerInfo*> FindSilent() const;
+  // Returns whether a server's heartbeats have ceased without notice, but it does not count as gone
+  // yet. It may only be paused, and a NameNode would still name it to clients.
+  bool IsSilent(const DataServerInfo& server) const;
   // Returns the replication that a writer is told. Java clients replace failed servers from 3 on,
   // and fail if they cannot. So it is 1 in a cluster with fewer than three servers.
   uint32_t WritersReplication(uint32_t replication) const;

@@ -360,6 +360,15 @@ TEST_F(BlockManagerTest, ASilentServerIsTheLastResortUntilItIsGone) {
   EXPECT_EQ(last_resort(), "");
 }
 
+TEST_F(BlockManagerTest, ReadersOfAnOpenBlockTryASilentServerLast) {
+  Pass(kSecond, {"a", "b"});
+  Pass(DataServerRegistry::kSilence, {"b"});
+  const ns::BlockLocations file{.under_construction = true, .last_block = ns::Block{.id = 1}};
+  const auto id = [](const char* wanted) { return testing::Field(&DataServerInfo::id, wanted); };
+  EXPECT_THAT(LocateFile(manager_, 1, file, "a,b", {"a"}).last->servers,
+              ElementsAre(id("b"), id("a")));
+}
+
 TEST_F(BlockManagerTest, DrainsByOrderOrExcludeList) {
   Heartbeat("a");
   EXPECT_TRUE(absl::IsFailedPrecondition(manager_.Drain("a", true, now_).status()));

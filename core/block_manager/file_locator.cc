@@ -9,15 +9,16 @@ namespace jfs::blocks {
 namespace {
 
 // Only its writers have all bytes of an open block.
-std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
-                                                    std::string_view writers,
-                                                    const NetworkPlace& reader) {
+std::vector<const DataServerInfo*> FindWriters(const BlockManager& manager,
+                                               std::string_view writers,
+                                               const NetworkPlace& reader) {
   const DataServerRegistry& registry = manager.servers();
   const std::vector<std::string> ids = ns::ServersIn(std::string(writers));
   auto servers = registry.FindReady(ids);
+  const bool any_ready = !servers.empty();
   // A server that leaves serves its replicas until they are stored. Java does not ask again when
   // it opens a file and gets no location.
-  if (servers.empty()) {
+  if (!any_ready) {
     for (const std::string& id : ids) {
       if (registry.Find(id) != nullptr && registry.FindLive(id) == nullptr &&
           registry.IsRestarting(id) && !registry.IsReplaced(id))
@@ -26,6 +27,11 @@ std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
   }
   std::ranges::stable_sort(servers, {},
                            [&](const auto* server) { return server->DistanceTo(reader); });
+  // The ready ones may have just failed, and a silent one may be back before its next heartbeat.
+  for (const std::string& id : ids) {
+    const DataServerInfo* const server = registry.Find(id);
+    if (any_ready && server != nullptr && manager.IsSilent(*server)) servers.push_back(server);
+  }
   return servers;
 }
 
@@ -67,11 +73,11 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
         manager.MakeToken(ns, file.file_id, is_last && open ? last : block, written, file.policy)};
     located.token.snapshot = file.snapshot;
     if (is_last && file.unstored_at.has_value()) {
-      located.servers = FindReadyWriters(manager, *file.unstored_at, reader);
+      located.servers = FindWriters(manager, *file.unstored_at, reader);
       if (located.servers.empty() && file.partly_stored)
         located.servers = manager.Locate(block, reader, /*for_scheduler=*/false, locations);
     } else if (written) {
-      located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
+      located.servers = FindWriters(manager, writers.value_or(""), reader);
     } else if (block.object.exists() && block.bytes > 0) {
       located.servers =
           manager.Locate(block, reader, /*for_scheduler=*/!writers.has_value(), locations, copies);

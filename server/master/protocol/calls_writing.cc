@@ -170,14 +170,19 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
 
 // ---- Blocks ----
 
+bool AwaitsSilentServer(const ServiceFacts& facts, const Plan& plan) {
+  // With a client's six attempts, that is more than the minute that it would wait with HDFS.
+  constexpr Duration kWaitPerAttempt = 10 * kSecond;
+  const blocks::BlockManager& manager = facts.block_manager;
+  return facts.now < plan.asked + kWaitPerAttempt && manager.servers().CountReady() == 0 &&
+         std::ranges::any_of(
+             manager.servers().dead(),
+             [&](const auto& server) { return manager.IsSilent(server); });
+}
+
 Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   if (reply.code == ns::Code::kNoDataServers && facts.block_manager.servers().awaited()) {
-    // With a client's six attempts, that is more than the minute that it would wait in HDFS.
-    constexpr Duration kWaitForSilent = 10 * kSecond;
-    return {.error = NoServerNowError(),
-            .provisional = facts.now < plan.asked + kWaitForSilent &&
-                           facts.block_manager.servers().CountReady() == 0 &&
-                           !facts.block_manager.FindSilent().empty()};
+    return {.error = NoServerNowError(), .provisional = AwaitsSilentServer(facts, plan)};
   }
   if (reply.code == ns::Code::kPreviousBlockMismatch) {
     // The namespace does not know its pool, but the error has to name the client's block with the
