@@ -276,7 +276,9 @@ std::string ExplainUpload(const MirrorFacts& facts) {
   if (facts.mirror.upload.has_value() && facts.mirror.upload->phase == UploadPhase::kRefused) {
     return absl::StrCat("nothing goes to the mirror any more: ", problem);
   }
-  const std::string waiting = absl::StrCat(MirrorLag(facts), " mutations wait for the mirror");
+  const uint64_t lag = MirrorLag(facts);
+  const std::string waiting =
+      absl::StrCat(lag, lag == 1 ? " mutation waits" : " mutations wait", " for the mirror");
   if (!problem.empty()) return absl::StrCat(waiting, ": ", problem);
   if (!facts.mirror.upload.has_value() || facts.mirror.upload->phase != UploadPhase::kRunning) {
     return absl::StrCat(waiting, ", of which this leader is taking hold");

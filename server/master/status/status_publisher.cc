@@ -39,7 +39,12 @@ void StatusPublisher::CheckRecoveredNames(const StatusSources& sources) {
 void StatusPublisher::Publish(Micros now, StatusSources sources, WriteTimes* writes,
                               std::optional<uint64_t> free_bytes) {
   loading_.Note(now, sources.mirror->mirror.recovery.rows);
-  mirroring_.Note(now, WorkOf(*sources.mirror).done);
+  // A mirror that keeps up shows the pace of the clients, and not its own.
+  if (const MirrorWork work = WorkOf(*sources.mirror); work.left > 0) {
+    mirroring_.Note(now, work.done);
+  } else {
+    mirroring_ = Pace();
+  }
   CheckRecoveredNames(sources);
   LastHour::Sample sample = TakeSample(sources);
   sample.free_on_master = free_bytes;

@@ -33,5 +33,27 @@ TEST(StatusPublisher, EstimatesTheEndOfARecoveryFromItsPace) {
               1000);
 }
 
+TEST(StatusPublisher, EstimatesTheMirrorsPaceOnlyWhileItHasABacklog) {
+  const auto settings = daemon::ParseFile("test.cfg", "namespace.meta-dir=/d\n", kNamespaced.keys);
+  const Config config = Interpret(settings.value(), "box").value();
+  StatusPublisher publisher([](const auto&) {});
+  const node::NodeStatus node;
+  WriteTimes writes;
+  Micros now;
+  const auto time_left = [&](uint64_t mirrored, uint64_t lag) {
+    MirrorFacts facts;
+    facts.mirror.outbox.record.state = ns::MirrorState::kOn;
+    facts.mirror.outbox.record.mirrored = mirrored;
+    facts.position = {mirrored + lag};
+    now = now + kSecond;
+    publisher.Publish(now, {.config = config, .node = node, .mirror = &facts}, &writes,
+                      std::nullopt);
+    return publisher.WithTimeLeft(facts).time_left;
+  };
+  for (uint64_t second = 1; second <= 10; ++second) time_left(second, 0);
+  EXPECT_EQ(time_left(10, 300), std::nullopt);
+  EXPECT_EQ(time_left(110, 200), 2 * kSecond);
+}
+
 }  // namespace
 }  // namespace jfs::master
