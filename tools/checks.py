@@ -2,8 +2,8 @@
 """Runs the checks of tests/checks.txt that belong to CI, or the long ones.
 
 A check that has passed is recorded, and does not run again until something changes that it may
-depend on: for `ci` the programs, or a file that scenarios can read; for `long` any file of the
-repository. So a run can be interrupted, and the same command resumes it.
+depend on: the programs, or a file that a check of its group can read. So a run can be interrupted,
+and the same command resumes it.
 
 The last line is 'N passed, N failed'. Exit status: 0 nothing has failed, 1 something has, 2 wrong
 options. tools/test.sh builds the programs, and then calls this script.
@@ -23,8 +23,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).absolute().parent.parent
 RECORDS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "jfs-namespace/passed")
-# No check of CI reads these, or only through the programs. Everything else counts as its input.
-NOT_READ = re.compile(r"(sim|fuzz|bench|findings|docs/internals|tests/rules)/|docs/plan\.md$|[A-Z]+\.md$|.*\.(cc|h)$")
+# Only people, and unit tests that CI always runs, read these. The packages copy some of them.
+FOR_PEOPLE = r"(findings|docs/internals|docs/images)/|docs/(plan|benchmarks)\.md$|(?!README)[A-Z]+\.md$"
+# No check of the group reads these, or only through the programs. Everything else counts as its input.
+NOT_READ = {"ci": re.compile(FOR_PEOPLE + r"|(sim|fuzz|bench|tests/rules)/|.*\.(cc|h)$"),
+            "long": re.compile(FOR_PEOPLE + r"|README\.md$|bench/\w+(\.py|\.sh)?$")}
 # Each lane has its own ports (tests/harness.py), below those of the unit tests.
 FIRST_PORT, PORTS_PER_LANE, MOST_LANES = 12100, 3000, 4
 PROGRESS_SECONDS = 600
@@ -51,7 +54,7 @@ def repository_files(root=ROOT):
 
 
 def hash_inputs(group, programs):
-    inputs = {name: ROOT / name for name in repository_files() if group == "long" or not NOT_READ.match(name)}
+    inputs = {name: ROOT / name for name in repository_files() if not NOT_READ[group].match(name)}
     inputs.update({f"$BIN/{path.name}": path for path in programs.iterdir() if path.is_file()})
     # The commands are left out, so that a new one does not repeat the others.
     del inputs["tests/checks.txt"]

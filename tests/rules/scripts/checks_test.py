@@ -50,12 +50,13 @@ class ChecksTest(unittest.TestCase):
         self.assertTrue(self.runs_again("ci", flags=["--again"]))
         (self.root / "sim/world.cc").write_text("new")
         self.assertFalse(self.runs_again("ci"))
-        for path in self.home / "bin/namespaced", self.root / "tests/harness.py", self.root / "anything else":
+        for path in self.home / "bin/namespaced", self.root / "tests/harness.py", self.root / "README.md", self.root / "anything else":
             path.write_text("new")
             self.assertTrue(self.runs_again("ci"), path)
 
-    def test_a_long_check_runs_again_after_any_change(self):
+    def test_a_long_check_runs_again_after_a_change_of_any_source(self):
         self.assertTrue(self.runs_again("long"))
+        (self.root / "CHANGELOG.md").write_text("new")
         self.assertFalse(self.runs_again("long"))
         (self.root / "sim/world.cc").write_text("new")
         self.assertTrue(self.runs_again("long"))
