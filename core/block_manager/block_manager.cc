@@ -272,12 +272,13 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
     } else {
       recovery.reports.erase(poll.server);
     }
-    const bool writes = std::ranges::count(ns::ServersIn(state.writers), poll.server) > 0;
+    const std::vector<std::string> writers = ns::ServersIn(state.writers);
+    const bool writes = std::ranges::contains(writers, poll.server);
     if (writes) {
       Recovery::Polls& polls = recovery.polls.try_emplace(poll.server, now, now).first->second;
       if (now > std::exchange(polls.last, now) + DataServerRegistry::kSilence) polls.first = now;
     }
-    std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
+    std::optional<RecoveryTask> task = TaskFor(poll.server, state, writers, recovery, now);
     if (!task.has_value()) continue;
     // It may search the store and copy an object, which not all servers need do.
     if (task->forced && !writes && tasks.maintained.empty()) continue;
@@ -292,8 +293,8 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
 
 std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
                                                   const ns::BlockState& state,
+                                                  const std::vector<std::string>& writers,
                                                   const Recovery& recovery, Micros now) const {
-  const std::vector<std::string> writers = ns::ServersIn(state.writers);
   std::vector<Participant> pipeline;
   for (const std::string& writer : writers) {
     Participant& one = pipeline.emplace_back();
@@ -455,7 +456,7 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
 }
 
 BlockManager::Replacement BlockManager::ChooseReplacement(
-    const std::vector<DataServerInfo>& pipeline, const std::set<std::string>& failed,
+    const std::vector<DataServerInfo>& pipeline, const std::set<std::string>& failed, bool needed,
     uint64_t sequence, Micros asked, Micros now) const {
   // The writer may not know yet that a server has been replaced at its address.
   // With a replica, its successor would take the writes for it, and no recovery would ask for them.
@@ -485,6 +486,7 @@ BlockManager::Replacement BlockManager::ChooseReplacement(
     if (server->heard > asked) return {server};
     expected = expected || now < server->heard + DataServerRegistry::kSettling;
   }
+  if (!needed) return {};
   for (const auto* const servers : {&servers_.live(), &servers_.dead()}) {
     for (const DataServerInfo& server : *servers)
       restarting += servers_.IsRestarting(server.id) ? 1 : 0;
@@ -494,13 +496,20 @@ BlockManager::Replacement BlockManager::ChooseReplacement(
     return {.expected = true};
   if (WritersReplication(kMaxPipeline) < kMaxPipeline) return {};
   // Only the writer can tell a server that is paused from one that has ended.
-  for (const DataServerInfo& server : servers_.dead()) {
-    const auto has_its_address = [&](const auto& member) { return server.HasAddressOf(member); };
-    if (IsSilent(server) && server.takes_replicas() && !excluded.contains(server.id) &&
-        std::ranges::none_of(pipeline, has_its_address))
-      return {.silent = &server};
+  for (const DataServerInfo* const server : ListSilentWriters()) {
+    const auto has_its_address = [&](const auto& member) { return server->HasAddressOf(member); };
+    if (!excluded.contains(server->id) && std::ranges::none_of(pipeline, has_its_address))
+      return {server};
   }
   return {};
+}
+
+std::vector<const DataServerInfo*> BlockManager::ListSilentWriters() const {
+  std::vector<const DataServerInfo*> silent;
+  for (const DataServerInfo& server : servers_.dead()) {
+    if (IsSilent(server) && server.takes_replicas()) silent.push_back(&server);
+  }
+  return silent;
 }
 
 bool BlockManager::IsSilent(const DataServerInfo& server) const {

@@ -116,18 +116,19 @@ class BlockManager {
   // whatever reason. If there is no other, it gets one of them that has come back into service, and
   // has sent a heartbeat since the writer has `asked`. `pipeline` has the ids, addresses and data
   // ports that the writer knows, because this master may never have heard of those servers.
+  // Only a writer that would otherwise fail (`needed`) gets a silent server, or is told to wait.
   struct Replacement {
     const DataServerInfo* server = nullptr;
     bool expected = false;  // there is none, but the writer should wait
-    // If neither: a silent one, for a writer that would otherwise fail.
-    const DataServerInfo* silent = nullptr;
   };
   Replacement ChooseReplacement(const std::vector<DataServerInfo>& pipeline,
-                                const std::set<std::string>& failed, uint64_t sequence,
+                                const std::set<std::string>& failed, bool needed, uint64_t sequence,
                                 Micros asked, Micros now) const;
   // Returns whether a server's heartbeats have ceased without notice, but it does not count as gone
   // yet. It may only be paused, and a NameNode would still name it to clients.
   bool IsSilent(const DataServerInfo& server) const;
+  // Returns the silent servers that would take replicas.
+  std::vector<const DataServerInfo*> ListSilentWriters() const;
   // Returns the replication that a writer is told. Java clients replace failed servers from 3 on,
   // and fail if they cannot. So it is 1 in a cluster with fewer than three servers.
   uint32_t WritersReplication(uint32_t replication) const;
@@ -186,6 +187,7 @@ class BlockManager {
   Tasks OrdersFor(const std::string& server, Micros now) const;
   Tasks Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now);
   std::optional<RecoveryTask> TaskFor(const std::string& server, const ns::BlockState& state,
+                                      const std::vector<std::string>& writers,
                                       const Recovery& recovery, Micros now) const;
   std::vector<uint32_t> MaintainedBy(const std::string& server) const;
 

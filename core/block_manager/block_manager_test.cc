@@ -305,19 +305,21 @@ TEST_F(BlockManagerTest, PipelinesAndReplacements) {
   Heartbeat("b");
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b");
   EXPECT_EQ(manager_.ChoosePipeline({"a", "b"}, 0, {}), "a");
-  EXPECT_EQ(manager_.ChooseReplacement({{.id = "a"}}, {"b"}, 0, now_, now_).server, nullptr);
+  EXPECT_EQ(manager_.ChooseReplacement({{.id = "a"}}, {"b"}, true, 0, now_, now_).server, nullptr);
   EXPECT_EQ(manager_.WritersReplication(3), 1u);
   Heartbeat("c");
   Heartbeat("d");
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b,c");
   EXPECT_EQ(manager_.ChoosePipeline({"b"}, 0, {}), "a,c,d");
-  EXPECT_EQ(manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, 0, now_, now_).server->id,
-            "d");
+  EXPECT_EQ(
+      manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, true, 0, now_, now_).server->id,
+      "d");
   EXPECT_EQ(manager_.WritersReplication(10), 3u);
   DataServerInfo predecessor = *manager_.servers().Find("d");
   predecessor.id = "never heard of";
   EXPECT_EQ(
-      manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}, predecessor}, {"c"}, 0, now_, now_)
+      manager_
+          .ChooseReplacement({{.id = "a"}, {.id = "b"}, predecessor}, {"c"}, true, 0, now_, now_)
           .server,
       nullptr);
 }
@@ -325,7 +327,7 @@ TEST_F(BlockManagerTest, PipelinesAndReplacements) {
 TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
   Micros asked;
   const auto replace = [&] {
-    return manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, 0, asked, now_);
+    return manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, {"c"}, true, 0, asked, now_);
   };
   Pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c"});
   asked = now_;
@@ -343,17 +345,19 @@ TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
 }
 
 TEST_F(BlockManagerTest, ASilentServerIsTheLastResortUntilItIsGone) {
-  const auto last_resort = [&](const std::set<std::string>& failed = {}) {
+  const auto last_resort = [&](const std::set<std::string>& failed = {}, bool needed = true) {
     const DataServerInfo* const server =
-        manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, failed, 0, now_, now_).silent;
+        manager_.ChooseReplacement({{.id = "a"}, {.id = "b"}}, failed, needed, 0, now_, now_)
+            .server;
     return server == nullptr ? "" : server->id;
   };
   Pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c", "d"});
   Pass(DataServerRegistry::kSilence, {"a", "b", "d"});
-  EXPECT_EQ(last_resort(), "") << "a live one comes first";
+  EXPECT_EQ(last_resort(), "d") << "a live one comes first";
   Pass(DataServerRegistry::kSilence, {"a", "b"});
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b");
   EXPECT_EQ(last_resort(), "c");
+  EXPECT_EQ(last_resort({}, /*needed=*/false), "");
   EXPECT_EQ(last_resort({"c"}), "d");
   EXPECT_EQ(last_resort({"c", "d"}), "");
   Pass(RecoveryTimeouts().gone, {"a", "b"});

@@ -184,10 +184,9 @@ absl::StatusOr<std::string> BlockStreamer::AskForReplacement(const std::set<std:
   const Micros asked = site_->world->now();
   const Micros end = asked + (job_.keeps_open ? 100 : dice_->Between(0, 4)) * kSecond;
   for (; answer.reply.code == ns::Code::kOk && site_->world->now() <= end; Sleep(kSecond)) {
-    const auto [server, expected, silent] = answer.manager->ChooseReplacement(
-        pipeline, failed, dice_->Between(0, 999), asked, site_->world->now());
+    const auto [server, expected] = answer.manager->ChooseReplacement(
+        pipeline, failed, /*needed=*/true, dice_->Between(0, 999), asked, site_->world->now());
     if (server != nullptr) return server->id;
-    if (silent != nullptr) return silent->id;
     if (!expected) break;
   }
   return "";

@@ -260,6 +260,32 @@ TEST(DataServersInAnswers, WritersWaitForADataServerThatIsExpected) {
   EXPECT_EQ(answer(facts, refusal).exception_class, "java.io.IOException");
 }
 
+TEST(DataServersInAnswers, WritersAreHeldWhileSilentServersCouldCompleteAPipeline) {
+  // Returns whether a new block and an append are held.
+  const auto held = [](const ServiceFacts& facts, Duration waited = 0) {
+    std::vector<bool> out;
+    for (Plan plan : {PlanWith<AddBlockRequestProto>(facts, "addBlock", kAddBlock),
+                      PlanWith<AppendRequestProto>(facts, "append", "src: '/f' clientName: 'c'")}) {
+      plan.asked = facts.now - waited;
+      const ns::Reply refusal{.code = ns::Code::kNoDataServers, .arguments = {"/f"}};
+      out.push_back((std::holds_alternative<Local>(plan.action) ? AnswerLocally(facts, plan, {})
+                                                                : AnswerTo(facts, plan, refusal))
+                        .provisional);
+    }
+    return out;
+  };
+  ServiceFacts facts = FactsWith({"a", "b"});
+  facts.now = kNow + 2 * blocks::DataServerRegistry::kSilence;
+  facts.block_manager.servers().Expire(facts.now);
+  for (const uint32_t least : {1, 2}) {
+    facts.options.min_replication = least;
+    EXPECT_THAT(held(facts), testing::Each(true)) << least;
+    EXPECT_THAT(held(facts, 10 * kSecond), testing::Each(false)) << "the client asks again";
+  }
+  facts.options.min_replication = 3;
+  EXPECT_THAT(held(facts), testing::Each(false)) << "two would not be enough";
+}
+
 constexpr char kAppend[] = "src: '/f' clientName: 'c'";
 
 TEST(DataServersInAnswers, Append) {

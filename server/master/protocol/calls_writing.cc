@@ -127,26 +127,42 @@ Answer AppendAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply
   return Serialized(out);
 }
 
-Answer NoAppendAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
-  if (facts.block_manager.servers().awaited()) return Failed(rpc::RetriableError(kNoServerNow));
+// Every refusal of a writer that has too few data servers. It is held while silent ones could
+// complete the pipeline.
+Answer TooFewServers(const ServiceFacts& facts, const Plan& plan, rpc::IpcError error) {
+  // With a client's six attempts, that is more than the minute that it would wait with HDFS.
+  constexpr Duration kWaitPerAttempt = 10 * kSecond;
+  const size_t least = std::max<size_t>(ShortestPipeline(facts), 1);
+  const size_t ready = facts.block_manager.servers().CountReady();
+  return {.error = std::move(error),
+          .provisional = facts.now < plan.asked + kWaitPerAttempt && ready < least &&
+                         ready + facts.block_manager.ListSilentWriters().size() >= least};
+}
+
+Answer NoAppendAnswer(const ServiceFacts& facts, const Plan& plan, const LocalState&) {
+  if (facts.block_manager.servers().awaited())
+    return TooFewServers(facts, plan, rpc::RetriableError(kNoServerNow));
   return Failed(rpc::IoError("No data server is alive that could append to the file."));
 }
 
 // Stock clients answer this one with pauses, and ask again for about 12 seconds.
-rpc::IpcError NoServerNowError() {
+rpc::IpcError NotReplicatedYetError(std::string why) {
   return {.exception_class = "org.apache.hadoop.hdfs.server.namenode.NotReplicatedYetException",
-          .message = kNoServerNow};
+          .message = std::move(why)};
 }
 
-// Refuses a pipeline that is shorter than the minimum replication, with the class of `error`.
+// Refuses a pipeline that is shorter than the minimum replication.
+template <rpc::IpcError (*kError)(std::string)>
 bool IsLongEnough(const ServiceFacts& facts, const std::string& path, const std::string& pipeline,
-                  rpc::IpcError error, Plan* plan) {
+                  Plan* plan) {
   const size_t least = ShortestPipeline(facts);
   if (least <= 1 || ns::ServersIn(pipeline).size() >= least) return true;
-  error.message =
+  plan->subject =
       Concat("File ", path, " could only be written to ", ns::ServersIn(pipeline).size(),
              " of the ", least, " minReplication nodes.");
-  Refuse(plan, std::move(error));
+  AnswerWith(plan, [](const ServiceFacts& now, const Plan& refused, const LocalState&) {
+    return TooFewServers(now, refused, kError(refused.subject));
+  });
   return false;
 }
 
@@ -158,7 +174,7 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
   // Without a data server the client could not write, and the file would stay open.
   if (writers.empty() && facts.block_manager.servers().exist())
     return AnswerWith(plan, NoAppendAnswer);
-  if (!IsLongEnough(facts, in.src(), writers, rpc::RetriableError(""), plan)) return;
+  if (!IsLongEnough<rpc::RetriableError>(facts, in.src(), writers, plan)) return;
   // Ignore the other flags. HDFS appends with any of them.
   Mutate(plan,
          ns::Append{.path = in.src(),
@@ -170,19 +186,9 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
 
 // ---- Blocks ----
 
-bool AwaitsSilentServer(const ServiceFacts& facts, const Plan& plan) {
-  // With a client's six attempts, that is more than the minute that it would wait with HDFS.
-  constexpr Duration kWaitPerAttempt = 10 * kSecond;
-  const blocks::BlockManager& manager = facts.block_manager;
-  return facts.now < plan.asked + kWaitPerAttempt && manager.servers().CountReady() == 0 &&
-         std::ranges::any_of(
-             manager.servers().dead(),
-             [&](const auto& server) { return manager.IsSilent(server); });
-}
-
 Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   if (reply.code == ns::Code::kNoDataServers && facts.block_manager.servers().awaited()) {
-    return {.error = NoServerNowError(), .provisional = AwaitsSilentServer(facts, plan)};
+    return TooFewServers(facts, plan, NotReplicatedYetError(kNoServerNow));
   }
   if (reply.code == ns::Code::kPreviousBlockMismatch) {
     // The namespace does not know its pool, but the error has to name the client's block with the
@@ -197,7 +203,8 @@ Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Rep
   AddBlockResponseProto out;
   // The offset of the block in the file is not needed for writing. Clients count it themselves.
   FillWritableBlock(facts, plan, Get<ns::Block>(reply), 0, reply.file_id, out.mutable_block());
-  if (!AddWriters(facts, reply, out.mutable_block())) return Failed(NoServerNowError());
+  if (!AddWriters(facts, reply, out.mutable_block()))
+    return Failed(NotReplicatedYetError(kNoServerNow));
   return Serialized(out);
 }
 
@@ -230,9 +237,8 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
   }
-  if (!IsLongEnough(facts, in.src(), out.server, NoServerNowError(), plan)) return;
+  if (!IsLongEnough<NotReplicatedYetError>(facts, in.src(), out.server, plan)) return;
   plan->favors_nodes = in.favorednodes_size() > 0;
-  plan->asked = facts.now;
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
 }
@@ -385,12 +391,11 @@ bool AddPipeline(const ServiceFacts& facts, Micros asked,
                                                            : StorageIdOf(id));
   }
   for (uint32_t i = 0; i < in.numadditionalnodes() && out->locs_size() < kMaxWriters; ++i) {
-    auto [server, expected, silent] =
-        facts.block_manager.ChooseReplacement(pipeline, failed, facts.rotation, asked, facts.now);
     const uint32_t enough = facts.options.clients_min_replication;
     const bool needed = i == 0 && (enough == 0 || pipeline.size() < enough);
-    if (server == nullptr && needed) server = silent;
-    if (server == nullptr) return expected && needed;
+    const auto [server, expected] = facts.block_manager.ChooseReplacement(
+        pipeline, failed, needed, facts.rotation, asked, facts.now);
+    if (server == nullptr) return expected;
     pipeline.push_back(*server);
     AddLocation(*server, out);
   }
@@ -422,7 +427,6 @@ void PlanGetAdditionalDatanode(const ServiceFacts& facts,
   if (!ArePaths({in.src()}, plan) || !IsKnownBlock(facts, in.blk(), plan)) return;
   if (!IsPipelineSize(in.existings_size(), plan)) return;
   plan->request = in.SerializeAsString();
-  plan->asked = facts.now;
   Mutate(plan,
          ns::UpdateBlockForPipeline{.block = BlockOf(in.blk()), .client_name = in.clientname()},
          AdditionalDatanodeAnswer);

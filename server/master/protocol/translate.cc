@@ -107,6 +107,7 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
                std::string_view method, std::string_view request, std::string_view caller_address) {
   Plan plan;
   plan.caller_address = caller_address;
+  plan.asked = facts.now;
   const auto refuse = [&](rpc::IpcError error) {
     plan.action = Refusal{std::move(error)};
     return plan;

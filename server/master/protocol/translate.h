@@ -159,7 +159,7 @@ struct Plan {
   uint32_t subjects_checksum = 0;
   uint64_t block_bytes = 0;           // size of the block that the call is about
   uint64_t cookie = 0;                // where the client goes on: a corrupt block, or a position
-  Micros asked = {};                  // when, if the answer can be provisional
+  Micros asked = {};                  // when the call arrived
   std::string request;                // serialized, if the answer repeats much of it
   std::optional<uint64_t> range_end;  // getBlockLocations from offset 0
   int report_type = 0;                // a DatanodeReportTypeProto

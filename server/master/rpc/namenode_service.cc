@@ -245,22 +245,29 @@ void NameNodeService::OnReply(Responder& responder, protocol::Plan& plan,
       block != nullptr && plan.favors_nodes) {
     facts_->block_manager.NoteFavored(block->id, reply.reply.server);
   }
-  const protocol::Answer answer =
-      std::holds_alternative<protocol::Local>(plan.action)
-          ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
-          : protocol::AnswerTo(*facts_, plan, reply.reply);
-  if (answer.provisional && held_.size() < kMostHeldCalls &&
-      plan.request.size() <= kLargestHeldRequest) {
+  const protocol::Answer answer = AnswerOf(plan, reply.reply);
+  if (MustHold(answer, plan))
     return held_.push_back({std::move(responder), std::move(plan), reply.reply});
-  }
   responder.Respond(answer, reply.reply.position);
+}
+
+protocol::Answer NameNodeService::AnswerOf(const protocol::Plan& plan,
+                                           const ns::Reply& reply) const {
+  return std::holds_alternative<protocol::Local>(plan.action)
+             ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
+             : protocol::AnswerTo(*facts_, plan, reply);
+}
+
+bool NameNodeService::MustHold(const protocol::Answer& answer, const protocol::Plan& plan) const {
+  return answer.provisional && held_.size() < kMostHeldCalls &&
+         plan.request.size() + plan.subject.size() <= kLargestHeldRequest;
 }
 
 void NameNodeService::AnswerHeldCalls() {
   facts_->now = net::EventLoop::Now();
   held_.remove_if([this](HeldCall& held) {
     ++facts_->rotation;
-    const protocol::Answer answer = protocol::AnswerTo(*facts_, held.plan, held.reply);
+    const protocol::Answer answer = AnswerOf(held.plan, held.reply);
     if (answer.provisional && facts_->now < held.plan.asked + kLongestHold) return false;
     held.responder.Respond(answer, held.reply.position);
     return true;
@@ -301,7 +308,7 @@ void NameNodeService::ReadAll(RpcCall& call, protocol::Plan plan, ns::Position s
   }
 }
 
-void NameNodeService::AnswerLocally(RpcCall& call, const protocol::Plan& plan) {
+void NameNodeService::AnswerLocally(RpcCall& call, protocol::Plan& plan) {
   protocol::LocalState state = node_->Local(plan.ns);
   // A follower says so even if it is behind at present, because a stock client that finds no
   // observer does not look again for ten minutes.
@@ -311,7 +318,10 @@ void NameNodeService::AnswerLocally(RpcCall& call, const protocol::Plan& plan) {
                         : plan.looks_for_observer && observer_clients_.Add(call.ipc))) {
     state.role = protocol::LocalState::Role::kObserver;
   }
-  call.responder.Respond(protocol::AnswerLocally(*facts_, plan, state));
+  const protocol::Answer answer = protocol::AnswerLocally(*facts_, plan, state);
+  if (MustHold(answer, plan))
+    return held_.push_back({std::move(call.responder), std::move(plan), {}});
+  call.responder.Respond(answer);
 }
 
 void NameNodeService::AnswerGroups(RpcCall& call, const std::string& user) {

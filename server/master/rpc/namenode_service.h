@@ -54,7 +54,7 @@ class NameNodeService {
   struct HeldCall {
     Responder responder;
     protocol::Plan plan;
-    ns::Reply reply;
+    ns::Reply reply;  // empty if the plan is Local
   };
 
   // Returns a callback that answers the call from the node's reply.
@@ -62,8 +62,10 @@ class NameNodeService {
   // Returns the position that a follower must have to answer a read, or Position{} if none may.
   ns::Position FindSeen(const RpcCall& call, const protocol::Plan& plan);
   void OnReply(Responder& responder, protocol::Plan& plan, const node::ClientReply& reply);
+  protocol::Answer AnswerOf(const protocol::Plan& plan, const ns::Reply& reply) const;
+  bool MustHold(const protocol::Answer& answer, const protocol::Plan& plan) const;
   void ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen);
-  void AnswerLocally(RpcCall& call, const protocol::Plan& plan);
+  void AnswerLocally(RpcCall& call, protocol::Plan& plan);
   void AnswerGroups(RpcCall& call, const std::string& user);
   void Suspect(RpcCall& call, const protocol::SuspectBlocks& reported);
   // Returns `reply`, or a refusal if this follower cannot locate the blocks in it.
