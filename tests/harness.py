@@ -69,6 +69,16 @@ def spawn(*command, env=None, **options):
                 os.killpg(process.pid, signal.SIGKILL)
 
 
+@contextlib.contextmanager
+def frozen(*pids):
+    """Stops the processes for the duration of the block."""
+    with contextlib.ExitStack() as stack:
+        for pid in pids:
+            os.kill(pid, signal.SIGSTOP)
+            stack.callback(os.kill, pid, signal.SIGCONT)
+        yield
+
+
 def run(*command, timeout=1800, **options):
     with spawn(*command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options) as process:
         output = process.communicate(timeout=timeout)

@@ -4,12 +4,10 @@
 """
 
 import datetime
-import os
 import re
 import shutil
-import signal
 
-from harness import random_file, run, wait_for
+from harness import frozen, random_file, run, wait_for
 
 # Nothing else writes the mirror when these tests recover.
 QUICK_SEAL = "namespace.mirror.seal-after-ms=1000"
@@ -178,12 +176,8 @@ def leader_process(cluster):
 
 def test_a_backup_waits_for_the_successor_of_a_paused_leader(check, work, cluster):
     cluster.start(flags=["--mirror-dir"], groups=None)
-    old = leader_process(cluster)
-    os.kill(old.pid, signal.SIGSTOP)
-    try:
+    with frozen(leader_process(cluster).pid):
         check.succeeds("the backup", cluster.jfs("-backup", work / "backup"))
-    finally:
-        os.kill(old.pid, signal.SIGCONT)
 
 
 def test_a_large_delete_waits_for_the_mirror(check, cluster):
@@ -210,9 +204,7 @@ def test_a_paused_leader_wakes_after_garbage_collection(check, cluster):
     cluster.start("namespace.mirror.retention-minutes=0", flags=["--mirror-dir"], groups=None)
     cluster.fs("-mkdir", "/before").must()
     cluster.wait_for_synced(120)
-    old = leader_process(cluster)
-    os.kill(old.pid, signal.SIGSTOP)
-    try:
+    with frozen(leader_process(cluster).pid):
         written = set(objects(cluster, "log"))
         cluster.fs("-mkdir", "/after").must()
         # A backfill is a checkpoint, after which no earlier slot is needed.
@@ -220,8 +212,6 @@ def test_a_paused_leader_wakes_after_garbage_collection(check, cluster):
         wait_for("garbage collection", lambda: len(written & set(objects(cluster, "log"))) <= 1)
         left = set(objects(cluster, "log"))
         print(f"the paused leader had written {len(written)} slots, of which {len(written & left)} is left")
-    finally:
-        os.kill(old.pid, signal.SIGCONT)
     wait_for("the old leader to follow", lambda: cluster.jfs("-metaStatus").ok)
     check.that("it has written nothing", all(path in left or path < min(left) for path in objects(cluster, "log")))
     cluster.fs("-mkdir", "/later").must()

@@ -7,14 +7,13 @@ import contextlib
 import json
 import os
 import shutil
-import signal
 import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor, wait
 from subprocess import PIPE
 
 import pytest
-from harness import DFSADMIN, SUPERUSER, java, random_file, read_metric, run, spawn, wait_for
+from harness import DFSADMIN, SUPERUSER, frozen, java, random_file, read_metric, run, spawn, wait_for
 
 
 @contextlib.contextmanager
@@ -132,16 +131,12 @@ def test_a_server_that_has_missed_a_recovery_fails_its_writer(check, cluster, as
     for command in "create /wal", "write /wal aa", "close /wal", "append /wal", "sync /wal bb", "move-stream /wal /fenced":
         tell(command)
     cluster("start")
-    server = cluster.files.daemon("data-1", []).pid
-    os.kill(server, signal.SIGSTOP)
-    try:
+    with frozen(cluster.files.daemon("data-1", []).pid):
         recover_lease(tell)
         if meanwhile == "append":
             tell("append /wal")
         if meanwhile == "safe-mode":
             dfsadmin(cluster, "-safemode", "enter").must()
-    finally:
-        os.kill(server, signal.SIGCONT)
     if meanwhile == "safe-mode":
         log = cluster.directory / "log/data-1.log"
         wait_for("a check in safe mode", lambda: "cannot check the leases of writers" in log.read_text())
@@ -159,15 +154,10 @@ def test_writers_wait_for_silent_servers(check, cluster, tell):
     for numbers, commands in ((1,), ("append /wal", "sync /wal bb", "close /wal")), ((1, 2, 3), ("sync /new cc", "close /new")):
         servers = [cluster.files.daemon(f"data-{number}", []).pid for number in numbers]
         with ThreadPoolExecutor() as pool:
-            try:
-                for server in servers:
-                    os.kill(server, signal.SIGSTOP)
+            with frozen(*servers):
                 wait_for("the masters to miss them", lambda: not any(describe(cluster, number) for number in numbers))
                 written = pool.submit(lambda: [tell(command) for command in commands])
                 check.that("the writer waits", not wait([written], 3).done)
-            finally:
-                for server in servers:
-                    os.kill(server, signal.SIGCONT)
             written.result()
     check.that("the files have their bytes", (tell("read /wal"), tell("read /new")) == ("aabb", "cc"))
 
@@ -213,17 +203,12 @@ def test_a_reader_waits_for_the_servers_of_a_restarted_master(check, cluster, te
     cluster.start(masters=1, data_servers=1)
     tell("create /wal")
     tell("sync /wal aa")
-    server = cluster.files.daemon("data-1", []).pid
-    os.kill(server, signal.SIGSTOP)
-    cluster("kill", 1)
-    cluster.files.masters()[0].start()
     port = cluster.files.setting("namespace.http.port")
-    with ThreadPoolExecutor() as pool:
+    with ThreadPoolExecutor() as pool, frozen(cluster.files.daemon("data-1", []).pid):
+        cluster("kill", 1)
+        cluster.files.masters()[0].start()
         read = pool.submit(tell, "read /wal")
-        try:
-            wait_for("a refusal", lambda: sum(read_metric(port, r'jfs_method_errors\S*"getBlockLocations"')))
-        finally:
-            os.kill(server, signal.SIGCONT)
+        wait_for("a refusal", lambda: sum(read_metric(port, r'jfs_method_errors\S*"getBlockLocations"')))
     check.that("the open file", read.result() == "aa")
 
 

@@ -16,7 +16,7 @@ import time
 
 import pytest
 
-from harness import ROOT, java, random_file, run, spawn, wait_for
+from harness import ROOT, frozen, java, random_file, run, spawn, wait_for
 from mounts import error_of
 
 MIB = 1 << 20
@@ -361,10 +361,7 @@ def test_faults(check, cluster, mount):
             writer.stdin.close()
             check.that("a stream through all that", writer.wait() == 0 and cluster.fs("-cat", "/stream").stdout == data)
 
-    masters = [master.pid for master in cluster.files.masters()]
-    try:
-        for pid in masters:
-            os.kill(pid, signal.SIGSTOP)
+    with frozen(*(master.pid for master in cluster.files.masters())):
         began = time.monotonic()
         check.that("frozen masters", error_of(os.stat, impatient / "x") == "ETIMEDOUT" and time.monotonic() - began < 30)
         with spawn("python3", "-c", "import os; print(flush=True); os.stat(input())", stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -376,19 +373,11 @@ def test_faults(check, cluster, mount):
             time.sleep(1)
             waiting.send_signal(signal.SIGINT)
             check.that("Ctrl-C", b"KeyboardInterrupt" in waiting.communicate(timeout=30)[1])
-    finally:
-        for pid in masters:
-            os.kill(pid, signal.SIGCONT)
 
     servers = [cluster.files.daemon(f"data-{number}", []).pid for number in (1, 2, 3)]
     fd = os.open(impatient / "broken", WRITE)
-    try:
-        for pid in servers:
-            os.kill(pid, signal.SIGSTOP)
+    with frozen(*servers):
         check.that("frozen data servers", error_of(os.write, fd, data) or error_of(os.write, fd, data))
-    finally:
-        for pid in servers:
-            os.kill(pid, signal.SIGCONT)
     check.that("a write that has timed out sticks", error_of(os.close, fd) and error_of(os.rename, impatient / "broken", impatient / "old"))
 
     staged, streamed = os.open(one / "old", os.O_WRONLY), os.open(one / "log", WRITE)

@@ -6,13 +6,11 @@
 import contextlib
 import itertools
 import json
-import os
-import signal
 import threading
 import time
 from subprocess import PIPE
 
-from harness import java, random_file, spawn, wait_for
+from harness import frozen, java, random_file, spawn, wait_for
 from relay import relay
 
 
@@ -27,9 +25,8 @@ def stuttering(pid):
 
     def stutter():
         while not done.is_set():
-            os.kill(pid, signal.SIGSTOP)
-            time.sleep(0.6)
-            os.kill(pid, signal.SIGCONT)
+            with frozen(pid):
+                time.sleep(0.6)
             time.sleep(0.02)
 
     (thread := threading.Thread(target=stutter)).start()
