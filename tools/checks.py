@@ -2,7 +2,7 @@
 """Runs the checks of tests/checks.txt that belong to CI, or the long ones.
 
 A check that has passed is recorded, and does not run again until something changes that it may
-depend on: the programs, or a file that a check of its group can read. So a run can be interrupted,
+depend on: the programs, or a file that the check can read. So a run can be interrupted,
 and the same command resumes it.
 
 The last line is 'N passed, N failed'. Exit status: 0 nothing has failed, 1 something has, 2 wrong
@@ -25,9 +25,11 @@ ROOT = Path(__file__).absolute().parent.parent
 RECORDS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "jfs-namespace/passed")
 # Only people, and unit tests that CI always runs, read these. The packages copy some of them.
 FOR_PEOPLE = r"(findings|docs/internals|docs/images)/|docs/(plan|benchmarks)\.md$|(?!README)[A-Z]+\.md$"
-# No check of the group reads these, or only through the programs. Everything else counts as its input.
-NOT_READ = {"ci": re.compile(FOR_PEOPLE + r"|(sim|fuzz|bench|tests/rules)/|.*\.(cc|h)$"),
-            "long": re.compile(FOR_PEOPLE + r"|README\.md$|bench/\w+(\.py|\.sh)?$")}
+# No check of the group reads these.
+NOT_READ = {"ci": re.compile(FOR_PEOPLE), "long": re.compile(FOR_PEOPLE + r"|README\.md$|bench/\w+(\.py|\.sh)?$")}
+# A check that builds nothing reads these only through the programs.
+SOURCES = re.compile(r"(sim|fuzz|bench|tests/rules)/|.*\.(cc|h)$")
+SCENARIO = re.compile(r"tests/(compat|engines|integration|suite)/test_\w+\.py")
 # Each lane has its own ports (tests/harness.py), below those of the unit tests.
 FIRST_PORT, PORTS_PER_LANE, MOST_LANES = 12100, 3000, 4
 PROGRESS_SECONDS = 600
@@ -53,13 +55,31 @@ def repository_files(root=ROOT):
     return sorted(name for name in set(names) if name and (root / name).is_file())
 
 
-def hash_inputs(group, programs):
-    inputs = {name: ROOT / name for name in repository_files() if not NOT_READ[group].match(name)}
-    inputs.update({f"$BIN/{path.name}": path for path in programs.iterdir() if path.is_file()})
-    # The commands are left out, so that a new one does not repeat the others.
-    del inputs["tests/checks.txt"]
-    digests = (f"{name} {hashlib.sha256(inputs[name].read_bytes()).hexdigest()}" for name in sorted(inputs))
-    return hashlib.sha256("\n".join(digests).encode()).hexdigest()
+class Inputs:
+    """The state of the repository and of the programs at one moment."""
+
+    def __init__(self, programs):
+        paths = {name: ROOT / name for name in repository_files()}
+        paths.update({f"$BIN/{path.name}": path for path in sorted(programs.iterdir()) if path.is_file()})
+        # The commands are left out, so that a new one does not repeat the others.
+        del paths["tests/checks.txt"]
+        self.digests = {name: hashlib.sha256(path.read_bytes()).hexdigest() for name, path in paths.items()}
+        self.imported = {module for name, path in paths.items() if name.endswith(".py")
+                         for module in re.findall(r"^\s*(?:from|import) (test_\w+)", path.read_text(), re.M)}
+
+    def reads(self, check, name):
+        if NOT_READ[check.group].match(name):
+            return False
+        if SCENARIO.fullmatch(name):
+            collects_all = "pytest" in check.command and not SCENARIO.search(check.command)
+            return collects_all or name in check.command or Path(name).stem in self.imported
+        builds = check.group == "long" and not check.command.startswith("pytest ")
+        return builds or not SOURCES.match(name)
+
+    def record_of(self, check):
+        """Returns the file that exists once the check has passed with these inputs."""
+        read = [f"{name} {digest}" for name, digest in self.digests.items() if self.reads(check, name)]
+        return RECORDS / hashlib.sha256("\n".join([check.group, check.command, *read]).encode()).hexdigest()
 
 
 def count(status, output):
@@ -151,12 +171,8 @@ def main():
     arguments = parse_arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     programs = arguments.bin.resolve()
-    inputs = hash_inputs(arguments.group, programs)
+    record_of = Inputs(programs).record_of
     RECORDS.mkdir(parents=True, exist_ok=True)
-
-    def record_of(check):
-        return RECORDS / hashlib.sha256(f"{inputs} {check.group} {check.command}".encode()).hexdigest()
-
     results = {}
     for check in arguments.checks:
         if not arguments.again and record_of(check).exists():
@@ -173,7 +189,7 @@ def main():
             results[check] = counts
             record_of(check).unlink(missing_ok=True)
             # A file that was edited meanwhile may or may not have been read.
-            if not counts.failed and hash_inputs(arguments.group, programs) == inputs:
+            if not counts.failed and Inputs(programs).record_of(check) == record_of(check):
                 unfinished = record_of(check).with_suffix(".new")
                 unfinished.write_text(str(counts.passed))
                 unfinished.rename(record_of(check))

@@ -9,6 +9,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 
 class ChecksTest(unittest.TestCase):
@@ -17,7 +18,7 @@ class ChecksTest(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.home = Path(folder.name)
         self.root = self.home / "repository"
-        for name in "bin", "repository/tools", "repository/tests", "repository/sim":
+        for name in "bin", "repository/tools", "repository/tests/compat", "repository/sim":
             (self.home / name).mkdir(parents=True)
         shutil.copy("tools/checks.py", self.root / "tools")
         subprocess.run(["git", "init", "-q", self.root], check=True)
@@ -60,6 +61,25 @@ class ChecksTest(unittest.TestCase):
         self.assertFalse(self.runs_again("long"))
         (self.root / "sim/world.cc").write_text("new")
         self.assertTrue(self.runs_again("long"))
+
+    def test_a_scenario_runs_again_only_after_a_change_of_what_it_reads(self):
+        (self.home / "bin/pytest").write_text('#!/bin/sh\necho "$1" >> ../ran\n')
+        (self.home / "bin/pytest").chmod(0o755)
+        one, other, every = "tests/compat/test_one.py", "tests/compat/test_other.py", "tests/compat"
+
+        def run_after_change(name, text="new"):
+            (self.root / name).write_text(text)
+            (self.home / "ran").write_text("")
+            with mock.patch.dict(os.environ, PATH=f"{self.home}/bin:{os.environ['PATH']}"):
+                self.assertEqual(self.run_checks("long", *(f"pytest {name}" for name in (one, other, every))), (0, "3 passed, 0 failed"))
+            return (self.home / "ran").read_text().split()
+
+        self.assertEqual(run_after_change(one), [one, other, every])
+        self.assertEqual(run_after_change(other), [other, every])
+        self.assertEqual(run_after_change("sim/world.cc"), [])
+        self.assertEqual(run_after_change("tests/harness.py"), [one, other, every])
+        run_after_change(one, "from test_other import fixture")
+        self.assertEqual(run_after_change(other, "newer"), [one, other, every])
 
     def test_nothing_is_recorded_if_a_file_changes_meanwhile(self):
         for _ in range(2):
