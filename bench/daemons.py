@@ -231,15 +231,15 @@ def with_retry(what, run):
 def disk_rate(directory):
     """Measures durable 4 KiB writes for a second: one at a time, with O_DIRECT if possible, to a file that was written before."""
     block_bytes, file_bytes = 4096, 16 << 20
-    with tempfile.TemporaryFile(dir=directory, buffering=0) as file, mmap.mmap(-1, block_bytes) as block:
+    with (tempfile.NamedTemporaryFile(dir=directory) as named, mmap.mmap(-1, block_bytes) as block,
+          open(os.open(named.name, os.O_WRONLY | os.O_DSYNC), "wb", buffering=0) as file):
         file.write(b"x" * file_bytes)
-        os.fsync(file.fileno())
         block.write(b"x" * block_bytes)
         with contextlib.suppress(OSError):
             fcntl.fcntl(file, fcntl.F_SETFL, os.O_DIRECT)
         times = [time.perf_counter()]
         while times[-1] - times[0] < 1:
-            os.pwritev(file.fileno(), [block], len(times) * block_bytes % file_bytes, os.RWF_DSYNC)
+            os.pwrite(file.fileno(), block, len(times) * block_bytes % file_bytes)
             times.append(time.perf_counter())
     micros = sorted((after - before) * 1e6 for before, after in zip(times, times[1:]))
     return {"per_second": len(micros) / (times[-1] - times[0]), "p50_us": micros[len(micros) // 2],
