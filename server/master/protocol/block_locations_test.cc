@@ -260,12 +260,14 @@ TEST(DataServersInAnswers, WritersWaitForADataServerThatIsExpected) {
   EXPECT_EQ(answer(facts, refusal).exception_class, "java.io.IOException");
 }
 
+constexpr char kAppend[] = "src: '/f' clientName: 'c'";
+
 TEST(DataServersInAnswers, WritersAreHeldWhileSilentServersCouldCompleteAPipeline) {
   // Returns whether a new block and an append are held.
   const auto held = [](const ServiceFacts& facts, Duration waited = 0) {
     std::vector<bool> out;
     for (Plan plan : {PlanWith<AddBlockRequestProto>(facts, "addBlock", kAddBlock),
-                      PlanWith<AppendRequestProto>(facts, "append", "src: '/f' clientName: 'c'")}) {
+                      PlanWith<AppendRequestProto>(facts, "append", kAppend)}) {
       plan.asked = facts.now - waited;
       const ns::Reply refusal{.code = ns::Code::kNoDataServers, .arguments = {"/f"}};
       out.push_back((std::holds_alternative<Local>(plan.action) ? AnswerLocally(facts, plan, {})
@@ -285,8 +287,6 @@ TEST(DataServersInAnswers, WritersAreHeldWhileSilentServersCouldCompleteAPipelin
   facts.options.min_replication = 3;
   EXPECT_THAT(held(facts), testing::Each(false)) << "two would not be enough";
 }
-
-constexpr char kAppend[] = "src: '/f' clientName: 'c'";
 
 TEST(DataServersInAnswers, Append) {
   ServiceFacts facts = FactsWith({"a"});
