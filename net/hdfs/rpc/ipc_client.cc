@@ -119,11 +119,10 @@ void IpcClient::BeginConnect(Micros now) {
 }
 
 bool IpcClient::Send(int32_t id, std::string_view protocol, std::string_view method,
-                     std::string_view request) {
+                     std::string_view request, int32_t retry_count) {
   std::string frame;
-  // A follower would forward a declared retry, and this client would take it for the leader.
-  AppendCall({.call_id = id, .retry_count = 0, .client_id = options_.client_id}, protocol, kVersion,
-             method, request, &frame, caller_context_);
+  AppendCall({.call_id = id, .retry_count = retry_count, .client_id = options_.client_id}, protocol,
+             kVersion, method, request, &frame, caller_context_);
   const absl::Status sent = link_->Send(frame);
   if (!sent.ok()) FailOver(sent);
   return sent.ok();
@@ -136,7 +135,10 @@ void IpcClient::SendDue(Micros now) {
     if (call.sent || call.not_before > now) continue;
     // The server limits how much it reads ahead. Do not send more than that.
     if (link_->output().size() > (4 << 20)) break;
-    if (!Send(id, call.protocol, call.method, call.request)) return;
+    // A follower would forward a declared retry, and this client would take it for the leader. But
+    // the leader holds a writer's first attempt for longer than this client waits for an answer.
+    const bool overdue = call.submitted + options_.answer_timeout < now;
+    if (!Send(id, call.protocol, call.method, call.request, overdue ? 1 : 0)) return;
     ++call.attempts;
     call.sent = true;
     --unsent_;
@@ -156,7 +158,7 @@ void IpcClient::CheckLiveness(Micros now) {
     case net::LivenessCheck::Action::kPing:
       if (state_ != State::kOpen || !link_->ready() || ping_.has_value()) return;
       ping_ = ReserveCallIds(1);
-      Send(*ping_, kJindoProtocol, kPingMethod, "");
+      Send(*ping_, kJindoProtocol, kPingMethod, "", /*retry_count=*/0);
       return;
     case net::LivenessCheck::Action::kFailOver:
       return FailOver(absl::DeadlineExceededError(

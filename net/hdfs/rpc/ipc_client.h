@@ -128,7 +128,7 @@ class IpcClient {
   void SendDue(Micros now);
   // Returns false if the connection has ended.
   bool Send(int32_t id, std::string_view protocol, std::string_view method,
-            std::string_view request);
+            std::string_view request, int32_t retry_count);
   bool awaits_response() const;
   void CheckLiveness(Micros now);
   void Write();

@@ -270,6 +270,15 @@ TEST(IpcClient, PingsDoNotKeepAMasterThatAnswersNothingElse) {
   EXPECT_TRUE(IpcClient(options).Call(kClientProtocol, "getFileInfo", Request()).ok());
 }
 
+TEST(IpcClient, ACallThatWasHeldTooLongIsDeclaredARetry) {
+  Server holding([](IpcServer* s, const IncomingCall& call) {
+    if (call.call.identity.retry_count > 0) Echo(s, call);
+  });
+  IpcClient::Options options = OptionsFor({holding.address()});
+  options.answer_timeout = 100 * kMillisecond;
+  EXPECT_TRUE(IpcClient(options).Call(kClientProtocol, "getFileInfo", Request()).ok());
+}
+
 TEST(IpcClient, FatalRefusalIsTheAnswerOfEveryCall) {
   Server server(Echo);
   IpcClient::Options options = OptionsFor({server.address()});
