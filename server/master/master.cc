@@ -218,7 +218,7 @@ void Master::Start() {
     disk_.Check();
     backups_->EndSilent(net::EventLoop::Now());
     data_servers_->Tick();
-    namenode_->AnswerHeldCalls();
+    namenode_->RetryHeldCalls();
     redirector_->SetDataServers(ListWebServers(facts_.block_manager.servers()),
                                 facts_.block_manager.servers().awaited());
     if (trash_.has_value() && !driver_->draining()) trash_->Tick();

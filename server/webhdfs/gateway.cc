@@ -19,6 +19,8 @@ namespace {
 
 // Enough for several elections. Java's client waits for a minute.
 constexpr Duration kMastersTimeout = 30 * kSecond;
+// The masters hold an upload's calls while it needs silent data servers.
+constexpr Duration kMastersTimeoutOfUpload = 90 * kSecond;
 // With this a Router names itself in a redirect. The path is then one of its mount table.
 constexpr char kRouterParameter[] = "namenoderpcaddress";
 
@@ -71,7 +73,7 @@ class Gateway::Masters {
     rpc::IpcClient ipc({.addresses = *addresses,
                         .user = identity.effective_name,
                         .backoff_max = 200 * kMillisecond,
-                        .give_up_after = kMastersTimeout,
+                        .give_up_after = uploads ? kMastersTimeoutOfUpload : kMastersTimeout,
                         .relayed_for = IsFromThisMachine(http) ? "" : http.peer,
                         .sasl = identity.auth,
                         .real_user = identity.real_name,

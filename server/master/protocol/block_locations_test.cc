@@ -58,10 +58,12 @@ ServiceFacts Settled(ServiceFacts facts) {
 
 // Plans a call to the port of kNamespace.
 template <typename Request>
-Plan PlanWith(const ServiceFacts& facts, std::string_view method, const std::string& text) {
+Plan PlanWith(const ServiceFacts& facts, std::string_view method, const std::string& text,
+              CallHistory history = {}) {
   Request in;
   EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, &in)) << text;
-  Plan plan = Translate(facts, rpc::kClientProtocol, 1, method, in.SerializePartialAsString());
+  Plan plan =
+      Translate(facts, rpc::kClientProtocol, 1, method, in.SerializePartialAsString(), {}, history);
   plan.ns = kNamespace;
   return plan;
 }
@@ -264,17 +266,10 @@ constexpr char kAppend[] = "src: '/f' clientName: 'c'";
 
 TEST(DataServersInAnswers, WritersAreHeldWhileSilentServersCouldCompleteAPipeline) {
   // Returns whether a new block and an append are held.
-  const auto held = [](const ServiceFacts& facts, Duration waited = 0) {
-    std::vector<bool> out;
-    for (Plan plan : {PlanWith<AddBlockRequestProto>(facts, "addBlock", kAddBlock),
-                      PlanWith<AppendRequestProto>(facts, "append", kAppend)}) {
-      plan.asked = facts.now - waited;
-      const ns::Reply refusal{.code = ns::Code::kNoDataServers, .arguments = {"/f"}};
-      out.push_back((std::holds_alternative<Local>(plan.action) ? AnswerLocally(facts, plan, {})
-                                                                : AnswerTo(facts, plan, refusal))
-                        .provisional);
-    }
-    return out;
+  const auto held = [](const ServiceFacts& facts, CallHistory history = {}) {
+    return std::vector{
+        PlanWith<AddBlockRequestProto>(facts, "addBlock", kAddBlock, history).provisional,
+        PlanWith<AppendRequestProto>(facts, "append", kAppend, history).provisional};
   };
   ServiceFacts facts = FactsWith({"a", "b"});
   facts.now = kNow + 2 * blocks::DataServerRegistry::kSilence;
@@ -282,7 +277,10 @@ TEST(DataServersInAnswers, WritersAreHeldWhileSilentServersCouldCompleteAPipelin
   for (const uint32_t least : {1, 2}) {
     facts.options.min_replication = least;
     EXPECT_THAT(held(facts), testing::Each(true)) << least;
-    EXPECT_THAT(held(facts, 10 * kSecond), testing::Each(false)) << "the client asks again";
+    EXPECT_THAT(held(facts, {.held = 75 * kSecond}), ElementsAre(false, true))
+        << "not every client repeats an append, and with HDFS it would still wait";
+    EXPECT_THAT(held(facts, {.held = 100 * kSecond}), testing::Each(false));
+    EXPECT_THAT(held(facts, {.held = 10 * kSecond, .is_retry = true}), testing::Each(false));
   }
   facts.options.min_replication = 3;
   EXPECT_THAT(held(facts), testing::Each(false)) << "two would not be enough";
@@ -357,6 +355,7 @@ TEST(DataServersInAnswers, APipelineGetsAReplacement) {
   EXPECT_THAT(AnswerTo(facts, plan(without_c), reply).error.value().exception_class,
               HasSubstr("RetriableException"))
       << "a master that has just started may know too few";
+  EXPECT_TRUE(plan(without_c).provisional);
   facts.now = kNow + blocks::DataServerRegistry::kSettling;
   facts.block_manager.servers().Expire(facts.now);
   EXPECT_THAT(ServersAt(answer(without_c)), ElementsAre("a", "unheard"));

@@ -127,21 +127,21 @@ Answer AppendAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply
   return Serialized(out);
 }
 
-// Every refusal of a writer that has too few data servers. It is held while silent ones could
-// complete the pipeline.
-Answer TooFewServers(const ServiceFacts& facts, const Plan& plan, rpc::IpcError error) {
-  // With a client's six attempts, that is more than the minute that it would wait with HDFS.
-  constexpr Duration kWaitPerAttempt = 10 * kSecond;
+// Makes the plan provisional if silent servers could complete the pipeline. HDFS would name them,
+// and its client would wait about 65 seconds for each. `patience` is for one call.
+void AwaitSilentServers(const ServiceFacts& facts, const std::string& pipeline, Duration patience,
+                        Plan* plan) {
+  // A client that has retried once will do so again, and a refusal tells it what it waits for.
+  constexpr Duration kPatienceOfRetry = 10 * kSecond;
   const size_t least = std::max<size_t>(ShortestPipeline(facts), 1);
-  const size_t ready = facts.block_manager.servers().CountReady();
-  return {.error = std::move(error),
-          .provisional = facts.now < plan.asked + kWaitPerAttempt && ready < least &&
-                         ready + facts.block_manager.ListSilentWriters().size() >= least};
+  const size_t ready = ns::ServersIn(pipeline).size();
+  plan->provisional = ready < least &&
+                      plan->history.held < (plan->history.is_retry ? kPatienceOfRetry : patience) &&
+                      ready + facts.block_manager.ListSilentWriters().size() >= least;
 }
 
-Answer NoAppendAnswer(const ServiceFacts& facts, const Plan& plan, const LocalState&) {
-  if (facts.block_manager.servers().awaited())
-    return TooFewServers(facts, plan, rpc::RetriableError(kNoServerNow));
+Answer NoAppendAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+  if (facts.block_manager.servers().awaited()) return Failed(rpc::RetriableError(kNoServerNow));
   return Failed(rpc::IoError("No data server is alive that could append to the file."));
 }
 
@@ -152,17 +152,13 @@ rpc::IpcError NotReplicatedYetError(std::string why) {
 }
 
 // Refuses a pipeline that is shorter than the minimum replication.
-template <rpc::IpcError (*kError)(std::string)>
 bool IsLongEnough(const ServiceFacts& facts, const std::string& path, const std::string& pipeline,
-                  Plan* plan) {
+                  rpc::IpcError (*error)(std::string), Plan* plan) {
   const size_t least = ShortestPipeline(facts);
   if (least <= 1 || ns::ServersIn(pipeline).size() >= least) return true;
-  plan->subject =
-      Concat("File ", path, " could only be written to ", ns::ServersIn(pipeline).size(),
-             " of the ", least, " minReplication nodes.");
-  AnswerWith(plan, [](const ServiceFacts& now, const Plan& refused, const LocalState&) {
-    return TooFewServers(now, refused, kError(refused.subject));
-  });
+  Refuse(plan,
+         error(Concat("File ", path, " could only be written to ", ns::ServersIn(pipeline).size(),
+                      " of the ", least, " minReplication nodes.")));
   return false;
 }
 
@@ -171,10 +167,12 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
   // Successive appends go to the same servers, which have the last block in their caches.
   const std::string writers = facts.block_manager.ChoosePipeline(
       {}, Hash64(in.src()), {.place = PlaceOfCaller(facts, *plan)});
+  // Java's client retries this call only with an HA configuration.
+  AwaitSilentServers(facts, writers, 80 * kSecond, plan);
   // Without a data server the client could not write, and the file would stay open.
   if (writers.empty() && facts.block_manager.servers().exist())
     return AnswerWith(plan, NoAppendAnswer);
-  if (!IsLongEnough<rpc::RetriableError>(facts, in.src(), writers, plan)) return;
+  if (!IsLongEnough(facts, in.src(), writers, rpc::RetriableError, plan)) return;
   // Ignore the other flags. HDFS appends with any of them.
   Mutate(plan,
          ns::Append{.path = in.src(),
@@ -188,7 +186,7 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
 
 Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   if (reply.code == ns::Code::kNoDataServers && facts.block_manager.servers().awaited()) {
-    return TooFewServers(facts, plan, NotReplicatedYetError(kNoServerNow));
+    return Failed(NotReplicatedYetError(kNoServerNow));
   }
   if (reply.code == ns::Code::kPreviousBlockMismatch) {
     // The namespace does not know its pool, but the error has to name the client's block with the
@@ -237,7 +235,9 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
   }
-  if (!IsLongEnough<NotReplicatedYetError>(facts, in.src(), out.server, plan)) return;
+  // Clients make this call six times, which outlasts three timeouts of a pipeline.
+  AwaitSilentServers(facts, out.server, 35 * kSecond, plan);
+  if (!IsLongEnough(facts, in.src(), out.server, NotReplicatedYetError, plan)) return;
   plan->favors_nodes = in.favorednodes_size() > 0;
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
@@ -405,19 +405,18 @@ bool AddPipeline(const ServiceFacts& facts, Micros asked,
 Answer AdditionalDatanodeAnswer(const ServiceFacts& facts, const Plan& plan,
                                 const ns::Reply& reply) {
   if (reply.code != ns::Code::kOk) return RefusedBlock(facts, reply);
-  GetAdditionalDatanodeRequestProto in;
-  const bool parsed = in.ParseFromString(plan.request);
-  CHECK(parsed) << "the plan has lost its request";
+  // Without a replacement, Java's client fails the write.
+  if (plan.response.empty())
+    return Failed(
+        rpc::RetriableError("No data server can join the pipeline yet. One is expected."));
   GetAdditionalDatanodeResponseProto out;
   // The token is for the stamp that the masters have issued, and never for the one a client names.
   FillWritableBlock(facts, plan, Get<ns::Block>(reply), UINT64_MAX, reply.file_id,
                     out.mutable_block());
-  *out.mutable_block()->mutable_b() = in.blk();
-  if (!AddPipeline(facts, plan.asked, in, out.mutable_block())) return Serialized(out);
-  // Without a replacement, Java's client fails the write.
-  return {
-      .error = rpc::RetriableError("No data server can join the pipeline yet. One is expected."),
-      .provisional = true};
+  out.mutable_block()->clear_b();
+  const bool parsed = out.MergeFromString(plan.response);
+  CHECK(parsed) << "the plan has lost its pipeline";
+  return Serialized(out);
 }
 
 // The answer has a token to write, so the caller must hold the lease. The command checks that, and
@@ -426,7 +425,14 @@ void PlanGetAdditionalDatanode(const ServiceFacts& facts,
                                const GetAdditionalDatanodeRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan) || !IsKnownBlock(facts, in.blk(), plan)) return;
   if (!IsPipelineSize(in.existings_size(), plan)) return;
-  plan->request = in.SerializeAsString();
+  GetAdditionalDatanodeResponseProto out;
+  *out.mutable_block()->mutable_b() = in.blk();
+  if (AddPipeline(facts, facts.now - plan->history.held, in, out.mutable_block())) {
+    // Java's client waits 120 s for an answer.
+    plan->provisional = plan->history.held < 100 * kSecond;
+  } else {
+    plan->response = out.SerializePartialAsString();
+  }
   Mutate(plan,
          ns::UpdateBlockForPipeline{.block = BlockOf(in.blk()), .client_name = in.clientname()},
          AdditionalDatanodeAnswer);

@@ -104,10 +104,11 @@ size_t ClientNameBytes(const Plan& plan) {
 }  // namespace
 
 Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t version,
-               std::string_view method, std::string_view request, std::string_view caller_address) {
+               std::string_view method, std::string_view request, std::string_view caller_address,
+               CallHistory history) {
   Plan plan;
   plan.caller_address = caller_address;
-  plan.asked = facts.now;
+  plan.history = history;
   const auto refuse = [&](rpc::IpcError error) {
     plan.action = Refusal{std::move(error)};
     return plan;

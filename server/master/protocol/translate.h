@@ -76,8 +76,6 @@ struct ServiceFacts {
 struct Answer {
   std::string response;  // serialized response message, if there is no error
   std::optional<rpc::IpcError> error;
-  // The client would give up too early, or not retry at all, so hold the call and ask again.
-  bool provisional = false;
 };
 
 // ---- The plan for a call ----
@@ -120,6 +118,12 @@ struct Refusal {
   rpc::IpcError error;
 };
 
+// What has happened to a call before it is planned.
+struct CallHistory {
+  Duration held = 0;      // for so long its plans have been provisional
+  bool is_retry = false;  // the client has sent it before
+};
+
 struct Plan;
 struct LocalState;
 
@@ -139,6 +143,11 @@ struct Plan {
   // The caller asks whether this master is an observer. Only such a call may see Role::kObserver.
   bool looks_for_observer = false;
   std::string caller_address;  // numeric, for locality; empty: unknown
+  CallHistory history;
+
+  // The plan fails a writer for lack of data servers that are expected back. The client would give
+  // up too early, or not retry at all, so hold the call if possible, and plan it again later.
+  bool provisional = false;
 
   bool favors_nodes = false;  // addBlock: the writer has named favored nodes
   bool takes_key = false;     // the Mutation may need the KMS, and the caller can deal with that
@@ -159,8 +168,7 @@ struct Plan {
   uint32_t subjects_checksum = 0;
   uint64_t block_bytes = 0;           // size of the block that the call is about
   uint64_t cookie = 0;                // where the client goes on: a corrupt block, or a position
-  Micros asked = {};                  // when the call arrived
-  std::string request;                // serialized, if the answer repeats much of it
+  std::string response;               // serialized: the part that needs no reply
   std::optional<uint64_t> range_end;  // getBlockLocations from offset 0
   int report_type = 0;                // a DatanodeReportTypeProto
   bool names_types = false;           // listOpenFiles: the client said which types it wants
@@ -171,7 +179,7 @@ struct Plan {
 // HAServiceProtocol, NamenodeProtocol and the two for users' groups.
 Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t version,
                std::string_view method, std::string_view request,
-               std::string_view caller_address = {});
+               std::string_view caller_address = {}, CallHistory history = {});
 
 // Returns the answer to a call whose plan was a Mutation, a Read or a Confirm, or a RenewLease that
 // the namespace executed.

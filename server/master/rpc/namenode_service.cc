@@ -17,10 +17,6 @@
 namespace jfs::master {
 namespace {
 
-// Java's client waits 120 s for an answer.
-constexpr Duration kLongestHold = 100 * kSecond;
-constexpr size_t kMostHeldCalls = 10'000, kLargestHeldRequest = 4 << 10;
-
 // Returns the name under which a call is counted. Unknown names are not kept.
 std::string_view StatsName(std::string_view method, const protocol::Plan& plan) {
   using Header = ::hadoop::common::RpcResponseHeaderProto;
@@ -94,11 +90,43 @@ std::optional<rpc::IpcError> CheckFinalization(const blocks::BlockManager& manag
 }  // namespace
 
 void NameNodeService::Handle(RpcCall& call) {
-  ++facts_->rotation;
   facts_->now = net::EventLoop::Now();
-  protocol::Plan plan = protocol::Translate(*facts_, call.ipc.protocol, call.ipc.protocol_version,
-                                            call.ipc.method, call.ipc.request, call.caller.address);
+  protocol::Plan plan = MakePlan(call, /*held=*/0);
   call.responder.CountAs(StatsName(call.ipc.method, plan));
+  Serve(call, std::move(plan));
+}
+
+void NameNodeService::RetryHeldCalls() {
+  facts_->now = net::EventLoop::Now();
+  held_by_user_.clear();
+  for (auto& [call, arrived] : std::exchange(held_, {})) {
+    // Otherwise an append would open its file for a client that has given up.
+    if (call.closed != nullptr && *call.closed) {
+      call.responder.Abandon();
+    } else {
+      Serve(call, MakePlan(call, facts_->now - arrived));
+    }
+  }
+}
+
+protocol::Plan NameNodeService::MakePlan(const RpcCall& call, Duration held) {
+  ++facts_->rotation;
+  return protocol::Translate(*facts_, call.ipc.protocol, call.ipc.protocol_version, call.ipc.method,
+                             call.ipc.request, call.caller.address,
+                             {.held = held, .is_retry = call.ipc.identity.retry_count > 0});
+}
+
+bool NameNodeService::Hold(RpcCall& call, Micros arrived) {
+  constexpr size_t kMaxCalls = 8'000, kMaxRequestBytes = 4 << 10;
+  size_t& own = held_by_user_[call.caller.user];
+  // A user gets half of what the others leave.
+  if (own + held_.size() >= kMaxCalls || call.ipc.request.size() > kMaxRequestBytes) return false;
+  ++own;
+  held_.push_back({std::move(call), arrived});
+  return true;
+}
+
+void NameNodeService::Serve(RpcCall& call, protocol::Plan&& plan) {
   if (const auto& wanted = call.ipc.context.cluster; wanted && *wanted != facts_->cluster_id) {
     if (!call.RequireServing(*node_, plan.category)) return;
     return call.responder.Refuse(rpc::IoError(
@@ -108,6 +136,7 @@ void NameNodeService::Handle(RpcCall& call) {
       plan.category != protocol::Category::kUnchecked &&
       (plan.answer_locally == nullptr || std::holds_alternative<protocol::Local>(plan.action));
   if (needs_leader && forwarder_ != nullptr && forwarder_->Forward(call, facts_->now)) return;
+  if (plan.provisional && node_->serving() && Hold(call, facts_->now - plan.history.held)) return;
   auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
   ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
   if (operation != nullptr && facts_->security.has_value()) {
@@ -245,33 +274,10 @@ void NameNodeService::OnReply(Responder& responder, protocol::Plan& plan,
       block != nullptr && plan.favors_nodes) {
     facts_->block_manager.NoteFavored(block->id, reply.reply.server);
   }
-  const protocol::Answer answer = AnswerOf(plan, reply.reply);
-  if (MustHold(answer, plan))
-    return held_.push_back({std::move(responder), std::move(plan), reply.reply});
-  responder.Respond(answer, reply.reply.position);
-}
-
-protocol::Answer NameNodeService::AnswerOf(const protocol::Plan& plan,
-                                           const ns::Reply& reply) const {
-  return std::holds_alternative<protocol::Local>(plan.action)
-             ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
-             : protocol::AnswerTo(*facts_, plan, reply);
-}
-
-bool NameNodeService::MustHold(const protocol::Answer& answer, const protocol::Plan& plan) const {
-  return answer.provisional && held_.size() < kMostHeldCalls &&
-         plan.request.size() + plan.subject.size() <= kLargestHeldRequest;
-}
-
-void NameNodeService::AnswerHeldCalls() {
-  facts_->now = net::EventLoop::Now();
-  held_.remove_if([this](HeldCall& held) {
-    ++facts_->rotation;
-    const protocol::Answer answer = AnswerOf(held.plan, held.reply);
-    if (answer.provisional && facts_->now < held.plan.asked + kLongestHold) return false;
-    held.responder.Respond(answer, held.reply.position);
-    return true;
-  });
+  responder.Respond(std::holds_alternative<protocol::Local>(plan.action)
+                        ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
+                        : protocol::AnswerTo(*facts_, plan, reply.reply),
+                    reply.reply.position);
 }
 
 void NameNodeService::ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen) {
@@ -308,7 +314,7 @@ void NameNodeService::ReadAll(RpcCall& call, protocol::Plan plan, ns::Position s
   }
 }
 
-void NameNodeService::AnswerLocally(RpcCall& call, protocol::Plan& plan) {
+void NameNodeService::AnswerLocally(RpcCall& call, const protocol::Plan& plan) {
   protocol::LocalState state = node_->Local(plan.ns);
   // A follower says so even if it is behind at present, because a stock client that finds no
   // observer does not look again for ten minutes.
@@ -318,10 +324,7 @@ void NameNodeService::AnswerLocally(RpcCall& call, protocol::Plan& plan) {
                         : plan.looks_for_observer && observer_clients_.Add(call.ipc))) {
     state.role = protocol::LocalState::Role::kObserver;
   }
-  const protocol::Answer answer = protocol::AnswerLocally(*facts_, plan, state);
-  if (MustHold(answer, plan))
-    return held_.push_back({std::move(call.responder), std::move(plan), {}});
-  call.responder.Respond(answer);
+  call.responder.Respond(protocol::AnswerLocally(*facts_, plan, state));
 }
 
 void NameNodeService::AnswerGroups(RpcCall& call, const std::string& user) {

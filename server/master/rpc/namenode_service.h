@@ -2,10 +2,11 @@
 #define SERVER_MASTER_RPC_NAMENODE_SERVICE_H_
 
 #include <functional>
-#include <list>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 
@@ -45,27 +46,28 @@ class NameNodeService {
   void set_submit_with_key(SubmitWithKey submit) { submit_with_key_ = std::move(submit); }
 
   void Handle(RpcCall& call);
-  // Looks at the calls again that have had provisional answers. Call it once a second.
-  void AnswerHeldCalls();
+  // Plans the calls again whose plans were provisional. Call it once a second.
+  void RetryHeldCalls();
   // REQUIRES: the call is counted, and the caller may do what is planned.
   void Execute(RpcCall& call, protocol::Plan&& plan);
 
  private:
   struct HeldCall {
-    Responder responder;
-    protocol::Plan plan;
-    ns::Reply reply;  // empty if the plan is Local
+    RpcCall call;
+    Micros arrived;
   };
 
+  protocol::Plan MakePlan(const RpcCall& call, Duration held);
+  void Serve(RpcCall& call, protocol::Plan&& plan);
+  // Takes over the call, or returns false if it does not fit.
+  bool Hold(RpcCall& call, Micros arrived);
   // Returns a callback that answers the call from the node's reply.
   NodeClient::Done AnswerLater(Responder responder, protocol::Plan&& plan);
   // Returns the position that a follower must have to answer a read, or Position{} if none may.
   ns::Position FindSeen(const RpcCall& call, const protocol::Plan& plan);
   void OnReply(Responder& responder, protocol::Plan& plan, const node::ClientReply& reply);
-  protocol::Answer AnswerOf(const protocol::Plan& plan, const ns::Reply& reply) const;
-  bool MustHold(const protocol::Answer& answer, const protocol::Plan& plan) const;
   void ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen);
-  void AnswerLocally(RpcCall& call, protocol::Plan& plan);
+  void AnswerLocally(RpcCall& call, const protocol::Plan& plan);
   void AnswerGroups(RpcCall& call, const std::string& user);
   void Suspect(RpcCall& call, const protocol::SuspectBlocks& reported);
   // Returns `reply`, or a refusal if this follower cannot locate the blocks in it.
@@ -81,7 +83,8 @@ class NameNodeService {
   RecentBlocks recent_blocks_;
   std::function<std::string(std::string_view)> reconfigure_;
   SubmitWithKey submit_with_key_;
-  std::list<HeldCall> held_;
+  std::vector<HeldCall> held_;
+  std::map<std::string, size_t> held_by_user_;
 };
 
 }  // namespace jfs::master

@@ -1,6 +1,8 @@
 #include "server/master/rpc/namenode_service.h"
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -94,6 +96,95 @@ TEST_F(NameNodeServiceTest, AnOldDataServerFailsAFinalization) {
   ASSERT_TRUE(Result(client.get()));
   EXPECT_NE(results_[0].error.value().message.find("runs an older version"), std::string::npos);
   EXPECT_EQ(node_.commands.size(), 0u);
+}
+
+// The cluster's only data server is silent.
+class HeldCallsTest : public RpcTest {
+ protected:
+  HeldCallsTest() {
+    const Micros now = net::EventLoop::Now();
+    Heartbeat(now - blocks::DataServerRegistry::kSilence);
+    services_.facts.block_manager.servers().Expire(now);
+  }
+  void Heartbeat(Micros when) {
+    const blocks::DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
+    EXPECT_TRUE(services_.facts.block_manager.OnHeartbeat(server, when).ok());
+  }
+  static ::hadoop::hdfs::AppendRequestProto AppendRequest(const std::string& path) {
+    ::hadoop::hdfs::AppendRequestProto request;
+    request.set_src(path);
+    request.set_clientname("c");
+    return request;
+  }
+  // Returns when the service has got the call.
+  void Append(IpcClient* client, const std::string& path) {
+    client->Submit(kClientProtocol, "append", AppendRequest(path));
+    ASSERT_TRUE(Until(client, [&] { return services_.router.counts().contains("append"); }));
+  }
+  // Returns the paths that are appended to once the server is back.
+  std::vector<std::string> Release() {
+    Heartbeat(net::EventLoop::Now());
+    services_.namenode.RetryHeldCalls();
+    std::vector<std::string> paths;
+    for (const node::ClientCommand& command : node_.commands) {
+      const auto& append = std::get<ns::Append>(command.command.operation);
+      EXPECT_EQ(append.server, "a");
+      paths.push_back(append.path);
+    }
+    return paths;
+  }
+  uint64_t errors() const { return services_.router.counts().at("append").errors; }
+};
+
+TEST_F(HeldCallsTest, TheCallItselfSucceedsWhenTheServerIsBack) {
+  auto client = Client("alice");
+  Append(client.get(), "/f");
+  services_.namenode.RetryHeldCalls();
+  EXPECT_THAT(Release(), ElementsAre("/f"));
+  EXPECT_EQ(services_.router.counts().at("append").calls, 1u);
+  EXPECT_EQ(errors(), 0u);
+}
+
+TEST_F(HeldCallsTest, AClientThatHasLeftOpensNoFile) {
+  Append(Client("alice").get(), "/f");
+  ASSERT_TRUE(Until(Client("bob").get(), [&] {
+    services_.namenode.RetryHeldCalls();
+    return errors() > 0;
+  }));
+  EXPECT_THAT(Release(), ElementsAre());
+}
+
+TEST_F(HeldCallsTest, AFormerLeaderSendsTheClientAway) {
+  auto client = Client("alice");
+  Append(client.get(), "/f");
+  node_.leads = false;
+  services_.namenode.RetryHeldCalls();
+  EXPECT_TRUE(Until(client.get(), [&] { return client->failovers() > 0; }));
+}
+
+TEST_F(HeldCallsTest, OneUserLeavesRoomForOthers) {
+  // Through sockets, so many calls would have to come from several addresses.
+  struct : rpc::ReplySink {
+    void Reply(rpc::IpcHandle, std::optional<int64_t>, std::string_view) override {}
+    void ReplyError(rpc::IpcHandle, std::optional<int64_t>, const rpc::IpcError&) override {}
+    void Abandon(rpc::IpcHandle) override {}
+  } sink;
+  MethodCounts counts;
+  for (int i = 0; i < 20'000; ++i) {
+    RpcCall call{.ipc = {.protocol = std::string(kClientProtocol),
+                         .protocol_version = 1,
+                         .method = "append",
+                         .request = AppendRequest("/flood").SerializeAsString()},
+                 .listener = 1,
+                 .caller = {.user = "mallory"},
+                 .responder = Responder(&sink, {}, &counts)};
+    services_.namenode.Handle(call);
+  }
+  EXPECT_EQ(counts["append"].errors, 16'000u);
+  auto client = Client("alice");
+  Append(client.get(), "/f");
+  services_.namenode.RetryHeldCalls();
+  EXPECT_EQ(errors(), 0u);
 }
 
 TEST_F(NameNodeServiceTest, MsyncAnswersOnlyThePosition) {
