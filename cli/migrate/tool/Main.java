@@ -24,7 +24,6 @@ import org.apache.hadoop.hdfs.HdfsConfiguration;
 import org.apache.hadoop.security.SecurityUtil;
 import org.apache.hadoop.security.ShellBasedUnixGroupsMapping;
 import org.apache.hadoop.security.UserGroupInformation;
-import org.apache.hadoop.util.ThreadUtil;
 import org.apache.hadoop.util.Time;
 import org.apache.log4j.BasicConfigurator;
 import org.apache.log4j.ConsoleAppender;
@@ -267,7 +266,12 @@ public final class Main {
         .strip();
   }
 
+  // Hadoop's ThreadUtil reads the clock twice, and throws if the thread is preempted in between.
   static void sleep(long millis) {
-    ThreadUtil.sleepAtLeastIgnoreInterrupts(millis);
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      // Every caller polls, and just looks again sooner.
+    }
   }
 }
