@@ -118,6 +118,16 @@ def test_schedule_and_watch_across_a_failover(check, nameraft, cluster, work):
     check.that("it deletes only its own", [one["scheduled"] for one in snapshots(nameraft)] == [False, True, True])
 
 
+def test_a_file_that_moves_out_and_is_truncated(check, nameraft, work):
+    """HDFS loses the snapshot's data: findings/hdfs_moved_file_loses_snapshot_block.sh."""
+    file = random_file(work / "file", 8000)
+    nameraft("fs -put", file, "/top/d/f").must()
+    nameraft("snapshot create /top/d s").must()
+    nameraft("fs -mv /top/d/f /top/moved").must()
+    nameraft("fs -truncate 0 /top/moved").must()
+    check.reads("the snapshot keeps the data", nameraft("fs -cat /top/d/.snapshot/s/f"), file)
+
+
 def test_lost_object_and_restore(check, nameraft, cluster, work):
     def objects():
         return set((cluster.directory / "blocks").glob("*/??/*_*"))
