@@ -125,7 +125,9 @@ class Migration:
     def __init__(self, stack, work, hdfs, cluster, flags=()):
         self.work, self.hdfs, self.cluster, self.flags, self.follower = work, hdfs, cluster, flags, None
         (work / "nameraft").symlink_to(cluster.bin / "jindo")
-        self.client = stack.enter_context(open_session(work / "session", cluster, {**hdfs.settings, "dfs.nameservices": "test" + ",old" * hdfs.ha}))
+        # Without HA, a call fails on an idle connection that has outlived a restart of the source.
+        settings = {**hdfs.settings, "dfs.nameservices": "test" + ",old" * hdfs.ha, "ipc.client.connection.maxidletime": 500}
+        self.client = stack.enter_context(open_session(work / "session", cluster, settings))
         stack.callback(self.kill)
 
     def command(self, step, *arguments, machine="tool"):

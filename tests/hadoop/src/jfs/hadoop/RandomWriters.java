@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
@@ -21,7 +22,7 @@ import org.apache.hadoop.fs.StorageType;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
-import org.apache.hadoop.util.ThreadUtil;
+import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /**
  * A thread for each of some directories, which changes it in every way. Many calls fail, which is
@@ -80,7 +81,7 @@ final class RandomWriters {
               () -> {
                 for (Random random = new Random(withHistory ? System.nanoTime() : top.hashCode());
                     !stopped;
-                    ThreadUtil.sleepAtLeastIgnoreInterrupts(pauseMillis)) {
+                    LockSupport.parkNanos(pauseMillis * 1_000_000L)) {
                   String kind = kinds.get(random.nextInt(kinds.size()));
                   boolean alone = withHistory && List.of("snapshot", "truncate").contains(kind);
                   Lock turn = alone ? turns.writeLock() : turns.readLock();
@@ -165,11 +166,13 @@ final class RandomWriters {
                   null),
               random);
       case "truncate" -> {
-        var status = fs.getFileStatus(file);
+        var status = (HdfsFileStatus) fs.getFileStatus(file);
+        // See findings/hdfs_moved_file_loses_snapshot_block.sh.
+        if (isInSnapshotOutside(top, status.getFileId())) throw new IOException("it has moved");
         boolean done = fs.truncate(file, random.nextLong(status.getLen()) & (onFile ? -1 : -BLOCK));
         // HDFS loses the block of a snapshot if the file is deleted meanwhile.
         while (!done && kinds.containsAll(HISTORY) && !fs.isFileClosed(file))
-          ThreadUtil.sleepAtLeastIgnoreInterrupts(50);
+          LockSupport.parkNanos(50_000_000);
       }
       case "concat" -> fs.concat(file, new Path[] {new Path(directory, "f" + random.nextInt(3))});
       case "mkdir" -> fs.mkdirs(directory);
@@ -202,6 +205,13 @@ final class RandomWriters {
       case "policy" -> fs.setStoragePolicy(any, random.nextBoolean() ? "HOT" : "WARM");
       default -> fs.setReplication(file, (short) (1 + random.nextInt(2)));
     }
+  }
+
+  private static boolean isInSnapshotOutside(String top, long fileId) {
+    return TAKEN.entrySet().stream()
+        .filter(snapshot -> !snapshot.getKey().startsWith(top + "/"))
+        .flatMap(snapshot -> snapshot.getValue().values().stream())
+        .anyMatch(fields -> fields.startsWith("[" + fileId + ","));
   }
 
   private static Path anyDirectory(String top, Random random) {
