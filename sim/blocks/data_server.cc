@@ -429,13 +429,13 @@ void DataServer::ReplaceMachine(Duration down) {
 
 void DataServer::Stop(Duration down, bool replace) {
   if (node_ == nullptr || std::exchange(leaving_, true)) return;
-  constexpr Duration kPatience = 8 * kSecond;
+  constexpr Duration kDrainTimeout = 8 * kSecond;
   Trace("is told to stop");
   stop_result_.reset();
   masters()->Leave(id_);
   threads_.Spawn([this, down, replace] {
-    const bool safe = stop_result_.emplace(node_->context().drainer->Leave(kPatience)).ok();
-    (void)node_->Stop(kPatience / 4);
+    const bool safe = stop_result_.emplace(node_->context().drainer->Leave(kDrainTimeout)).ok();
+    (void)node_->Stop(kDrainTimeout / 4);
     site_->world->After(0, [this, down, replaces = replace && safe] {
       replaces ? ReplaceMachine(down) : Crash(Loss::kNothing, down);
     });

@@ -187,7 +187,7 @@ def test_only_live_data_stays(check, option, cluster, connect):
     minutes = option("retention", 0)
     client = connect(cluster.start("namespace.gc.delay-seconds=1", f"namespace.mirror.retention-minutes={minutes}", data_servers=1,
                                    data_settings=["storage.gc.interval-seconds=1"], flags=["--mirror-dir"] * (minutes > 0)))
-    patience = 120 + 240 * minutes
+    timeout = 120 + 240 * minutes
     client.write(f"{HERE}/live/file", BLOCK + 1)
     live, contents = objects(), client("tree", f"{HERE}/live")
     trees = make_history(check, client)
@@ -200,12 +200,12 @@ def test_only_live_data_stays(check, option, cluster, connect):
         client.write(f"{HERE}/garbage", 1)
         garbage = objects() - before
         client("delete", f"{HERE}/garbage")
-        wait_for("a garbage collection", lambda: garbage - objects(), patience)
+        wait_for("a garbage collection", lambda: garbage - objects(), timeout)
         read_history(check, client, trees)
         client("drop", TREE, name)
         del trees[name]
     client("drop", TREE, "last")
-    check.that("the store has only the live objects", wait_for("the other objects to go", lambda: objects() == live, patience))
+    check.that("the store has only the live objects", wait_for("the other objects to go", lambda: objects() == live, timeout))
     same(check, "the live file", contents, client("tree", TREE))
 
 

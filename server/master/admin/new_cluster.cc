@@ -209,12 +209,12 @@ absl::Status FoundOnState(const Config& config, const MetaDirectory& meta,
   return absl::OkStatus();
 }
 
-// Repeats `attempt` while another process has the lock that it needs, for about `patience`.
+// Repeats `attempt` while another process has the lock that it needs, for about `timeout`.
 template <typename Attempt>
-auto AwaitLock(absl::Duration patience, Attempt attempt) {
+auto AwaitLock(absl::Duration timeout, Attempt attempt) {
   for (absl::Duration waited;; waited += kPollInterval) {
     auto result = attempt();
-    if (!absl::IsUnavailable(result.status()) || waited >= patience) return result;
+    if (!absl::IsUnavailable(result.status()) || waited >= timeout) return result;
     absl::SleepFor(kPollInterval);
   }
 }

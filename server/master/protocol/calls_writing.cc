@@ -127,16 +127,14 @@ Answer AppendAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply
   return Serialized(out);
 }
 
-// Makes the plan provisional if silent servers could complete the pipeline. HDFS would name them,
-// and its client would wait about 65 seconds for each. `patience` is for one call.
-void AwaitSilentServers(const ServiceFacts& facts, const std::string& pipeline, Duration patience,
-                        Plan* plan) {
+// Makes the plan provisional if silent servers could complete a pipeline of `ready` servers. HDFS
+// would name them, and its client would wait about 65 seconds for each. `timeout` is for one call.
+void AwaitSilentServers(const ServiceFacts& facts, size_t ready, Duration timeout, Plan* plan) {
   // A client that has retried once will do so again, and a refusal tells it what it waits for.
-  constexpr Duration kPatienceOfRetry = 10 * kSecond;
+  constexpr Duration kRetryTimeout = 10 * kSecond;
   const size_t least = std::max<size_t>(ShortestPipeline(facts), 1);
-  const size_t ready = ns::ServersIn(pipeline).size();
   plan->provisional = ready < least &&
-                      plan->history.held < (plan->history.is_retry ? kPatienceOfRetry : patience) &&
+                      plan->history.held < (plan->history.is_retry ? kRetryTimeout : timeout) &&
                       ready + facts.block_manager.ListSilentWriters().size() >= least;
 }
 
@@ -152,13 +150,12 @@ rpc::IpcError NotReplicatedYetError(std::string why) {
 }
 
 // Refuses a pipeline that is shorter than the minimum replication.
-bool IsLongEnough(const ServiceFacts& facts, const std::string& path, const std::string& pipeline,
+bool IsLongEnough(const ServiceFacts& facts, const std::string& path, size_t ready,
                   rpc::IpcError (*error)(std::string), Plan* plan) {
   const size_t least = ShortestPipeline(facts);
-  if (least <= 1 || ns::ServersIn(pipeline).size() >= least) return true;
-  Refuse(plan,
-         error(Concat("File ", path, " could only be written to ", ns::ServersIn(pipeline).size(),
-                      " of the ", least, " minReplication nodes.")));
+  if (least <= 1 || ready >= least) return true;
+  Refuse(plan, error(Concat("File ", path, " could only be written to ", ready, " of the ", least,
+                            " minReplication nodes.")));
   return false;
 }
 
@@ -167,12 +164,13 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
   // Successive appends go to the same servers, which have the last block in their caches.
   const std::string writers = facts.block_manager.ChoosePipeline(
       {}, Hash64(in.src()), {.place = PlaceOfCaller(facts, *plan)});
+  const size_t ready = ns::ServersIn(writers).size();
   // Java's client retries this call only with an HA configuration.
-  AwaitSilentServers(facts, writers, 80 * kSecond, plan);
+  AwaitSilentServers(facts, ready, 80 * kSecond, plan);
   // Without a data server the client could not write, and the file would stay open.
   if (writers.empty() && facts.block_manager.servers().exist())
     return AnswerWith(plan, NoAppendAnswer);
-  if (!IsLongEnough(facts, in.src(), writers, rpc::RetriableError, plan)) return;
+  if (!IsLongEnough(facts, in.src(), ready, rpc::RetriableError, plan)) return;
   // Ignore the other flags. HDFS appends with any of them.
   Mutate(plan,
          ns::Append{.path = in.src(),
@@ -235,9 +233,10 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
   }
+  const size_t ready = ns::ServersIn(out.server).size();
   // Clients make this call six times, which outlasts three timeouts of a pipeline.
-  AwaitSilentServers(facts, out.server, 35 * kSecond, plan);
-  if (!IsLongEnough(facts, in.src(), out.server, NotReplicatedYetError, plan)) return;
+  AwaitSilentServers(facts, ready, 35 * kSecond, plan);
+  if (!IsLongEnough(facts, in.src(), ready, NotReplicatedYetError, plan)) return;
   plan->favors_nodes = in.favorednodes_size() > 0;
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
