@@ -44,12 +44,12 @@ class Store:
         return [line.replace("jfs.namespaces.test.oss.", "namespace.mirror.") for line in self.settings(bucket, **changes)]
 
     def await_writes(self):
-        """A store opens its port before it can write."""
-        def writes():
-            self.request("PUT", "ready")
-            return self.request("PUT", "ready/yes", "--data-binary", "yes", "-H", "Content-Type: text/plain").ok
+        """A store opens its port before it can write. SeaweedFS can take 20 seconds more for its second bucket."""
+        def writes(bucket):
+            self.request("PUT", bucket)
+            return self.request("PUT", f"{bucket}/yes", "--data-binary", "yes", "-H", "Content-Type: text/plain").ok
 
-        wait_for("the store to accept writes", writes, pause=0.5)
+        wait_for("the store to accept writes", lambda: writes("ready") and writes("ready-too"), pause=0.5)
         return self
 
 
