@@ -8,6 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "net/hdfs/proto/client_namenode.pb.h"
 #include "server/master/rpc/forwarded_calls.h"
 #include "server/master/rpc/testing/rpc_testing.h"
 
@@ -118,6 +119,28 @@ TEST_F(CallForwarderTest, AnUnknownOutcomeIsNoError) {
   link_.leader = NodeId(3);
   forwarder_.Expire(Micros());
   EXPECT_THAT(answers_, testing::ElementsAre("unknown", "unknown"));
+}
+
+// The follower gives up after two seconds. A later append would open the file for nobody.
+TEST_F(CallForwarderTest, ACallThatWouldWaitForDataServersIsSentBack) {
+  blocks::BlockManager& manager = services_.facts.block_manager;
+  const blocks::DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
+  const Micros now = net::EventLoop::Now();
+  ASSERT_TRUE(manager.OnHeartbeat(server, now - blocks::DataServerRegistry::kSilence).ok());
+  manager.servers().Expire(now);
+  ::hadoop::hdfs::AppendRequestProto request;
+  request.set_src("/f");
+  request.set_clientname("c");
+  rpc::IpcCall append = Retry();
+  append.method = "append";
+  append.request = request.SerializeAsString();
+  ASSERT_TRUE(Forwards(append));
+  DeliverCall();
+  DeliverAnswer();
+  EXPECT_THAT(answers_, testing::ElementsAre(testing::HasSubstr("state standby")));
+  ASSERT_TRUE(manager.OnHeartbeat(server, now).ok());
+  services_.namenode.RetryHeldCalls();
+  EXPECT_TRUE(node_.commands.empty());
 }
 
 TEST_F(CallForwarderTest, WaitingCallsAreBounded) {

@@ -101,7 +101,7 @@ void NameNodeService::RetryHeldCalls() {
   held_by_user_.clear();
   for (auto& [call, arrived] : std::exchange(held_, {})) {
     // Otherwise an append would open its file for a client that has given up.
-    if (call.closed != nullptr && *call.closed) {
+    if (*call.closed) {
       call.responder.Abandon();
     } else {
       Serve(call, MakePlan(call, facts_->now - arrived));
@@ -136,7 +136,11 @@ void NameNodeService::Serve(RpcCall& call, protocol::Plan&& plan) {
       plan.category != protocol::Category::kUnchecked &&
       (plan.answer_locally == nullptr || std::holds_alternative<protocol::Local>(plan.action));
   if (needs_leader && forwarder_ != nullptr && forwarder_->Forward(call, facts_->now)) return;
-  if (plan.provisional && node_->serving() && Hold(call, facts_->now - plan.history.held)) return;
+  if (plan.provisional && node_->serving()) {
+    // Nobody would notice that the client of a forwarded call has left. It has to come here itself.
+    if (call.closed == nullptr) return call.responder.Refuse(protocol::StandbyError(plan.category));
+    if (Hold(call, facts_->now - plan.history.held)) return;
+  }
   auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
   ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
   if (operation != nullptr && facts_->security.has_value()) {

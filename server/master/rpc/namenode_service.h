@@ -59,7 +59,7 @@ class NameNodeService {
 
   protocol::Plan MakePlan(const RpcCall& call, Duration held);
   void Serve(RpcCall& call, protocol::Plan&& plan);
-  // Takes over the call, or returns false if it does not fit.
+  // Takes over the call, or returns false if it does not fit. REQUIRES: call.closed is set.
   bool Hold(RpcCall& call, Micros arrived);
   // Returns a callback that answers the call from the node's reply.
   NodeClient::Done AnswerLater(Responder responder, protocol::Plan&& plan);

@@ -1,5 +1,7 @@
 #include "server/master/rpc/namenode_service.h"
 
+#include <atomic>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -177,6 +179,7 @@ TEST_F(HeldCallsTest, OneUserLeavesRoomForOthers) {
                          .request = AppendRequest("/flood").SerializeAsString()},
                  .listener = 1,
                  .caller = {.user = "mallory"},
+                 .closed = std::make_shared<std::atomic<bool>>(false),
                  .responder = Responder(&sink, {}, &counts)};
     services_.namenode.Handle(call);
   }

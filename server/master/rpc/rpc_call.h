@@ -80,7 +80,7 @@ struct RpcCall {
   uint32_t listener = 0;
   ns::Caller caller;
   std::shared_ptr<const rpc::AuthContext> auth;  // may be null
-  rpc::ClosedFlag closed = nullptr;              // may be null
+  rpc::ClosedFlag closed = nullptr;              // null for a forwarded call
   bool from_router = false;                      // see AccessPolicy::IsRouter
   AuditTrail* audit = nullptr;                   // null if the audit log is off
   Responder responder;
