@@ -26,8 +26,9 @@ def test_random_history(check, superuser, cluster, new_hdfs, new_migration, vers
         client.make_root(there + root)
 
     def make_history(changes, meanwhile=lambda: None):
-        # Hadoop 2.7 can lose the blocks that a snapshot has of a renamed and truncated file.
-        client("history", f"{there}/", 5, ",".join([*roots, "/plain"]), *["truncate"] * bool(version))
+        # Hadoop 2.7 can lose the blocks that a snapshot has of a renamed and truncated file, and a renamed source of
+        # a concat: findings/hdfs_refused_concat_loses_source.sh.
+        client("history", f"{there}/", 5, ",".join([*roots, "/plain"]), *["truncate", "concat"] * bool(version))
         meanwhile()
         assert client("changes", f"{there}/", changes)
         print(client("quiet", f"{there}/"))
