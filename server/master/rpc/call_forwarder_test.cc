@@ -8,7 +8,6 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "net/hdfs/proto/client_namenode.pb.h"
 #include "server/master/rpc/forwarded_calls.h"
 #include "server/master/rpc/testing/rpc_testing.h"
 
@@ -123,22 +122,15 @@ TEST_F(CallForwarderTest, AnUnknownOutcomeIsNoError) {
 
 // The follower gives up after two seconds. A later append would open the file for nobody.
 TEST_F(CallForwarderTest, ACallThatWouldWaitForDataServersIsSentBack) {
-  blocks::BlockManager& manager = services_.facts.block_manager;
-  const blocks::DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
-  const Micros now = net::EventLoop::Now();
-  ASSERT_TRUE(manager.OnHeartbeat(server, now - blocks::DataServerRegistry::kSilence).ok());
-  manager.servers().Expire(now);
-  ::hadoop::hdfs::AppendRequestProto request;
-  request.set_src("/f");
-  request.set_clientname("c");
+  AddSilentServer();
   rpc::IpcCall append = Retry();
   append.method = "append";
-  append.request = request.SerializeAsString();
+  append.request = AppendRequest("/f").SerializeAsString();
   ASSERT_TRUE(Forwards(append));
   DeliverCall();
   DeliverAnswer();
   EXPECT_THAT(answers_, testing::ElementsAre(testing::HasSubstr("state standby")));
-  ASSERT_TRUE(manager.OnHeartbeat(server, now).ok());
+  Heartbeat(net::EventLoop::Now());
   services_.namenode.RetryHeldCalls();
   EXPECT_TRUE(node_.commands.empty());
 }

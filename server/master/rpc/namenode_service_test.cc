@@ -103,21 +103,7 @@ TEST_F(NameNodeServiceTest, AnOldDataServerFailsAFinalization) {
 // The cluster's only data server is silent.
 class HeldCallsTest : public RpcTest {
  protected:
-  HeldCallsTest() {
-    const Micros now = net::EventLoop::Now();
-    Heartbeat(now - blocks::DataServerRegistry::kSilence);
-    services_.facts.block_manager.servers().Expire(now);
-  }
-  void Heartbeat(Micros when) {
-    const blocks::DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
-    EXPECT_TRUE(services_.facts.block_manager.OnHeartbeat(server, when).ok());
-  }
-  static ::hadoop::hdfs::AppendRequestProto AppendRequest(const std::string& path) {
-    ::hadoop::hdfs::AppendRequestProto request;
-    request.set_src(path);
-    request.set_clientname("c");
-    return request;
-  }
+  HeldCallsTest() { AddSilentServer(); }
   // Returns when the service has got the call.
   void Append(IpcClient* client, const std::string& path) {
     client->Submit(kClientProtocol, "append", AppendRequest(path));

@@ -134,6 +134,24 @@ class RpcTest : public testing::Test {
     out.set_createparent(true);
     return out;
   }
+  static ::hadoop::hdfs::AppendRequestProto AppendRequest(const std::string& path) {
+    ::hadoop::hdfs::AppendRequestProto out;
+    out.set_src(path);
+    out.set_clientname("c");
+    return out;
+  }
+
+  // Delivers a heartbeat of the data server "a".
+  void Heartbeat(Micros when) {
+    const blocks::DataServerInfo server{.id = "a", .address = "a", .host_name = "a"};
+    EXPECT_TRUE(services_.facts.block_manager.OnHeartbeat(server, when).ok());
+  }
+  // Adds that server as one that has fallen silent, but does not count as dead yet.
+  void AddSilentServer() {
+    const Micros now = net::EventLoop::Now();
+    Heartbeat(now - blocks::DataServerRegistry::kSilence);
+    services_.facts.block_manager.servers().Expire(now);
+  }
 
   static ::jfs::jindo::ReportDataServerRequestProto Report(const std::string& id) {
     ::jfs::jindo::ReportDataServerRequestProto in;
