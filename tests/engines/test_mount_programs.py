@@ -31,7 +31,7 @@ def python(monkeypatch):
     monkeypatch.setenv("PATH", ":".join([os.environ["PATH"], *folders]))
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     plain, torch = virtualenv(HERE / "mount_requirements.txt") / "python", installed("pytorch-cpu=2.14.1", "python")
-    run(torch, "-m", "pip", "install", "-q", "numpy==2.6.0", "hdfs-native==0.14.7").must()
+    run(torch, "-m", "pip", "install", "-q", "numpy==2.6.0", "hdfs-native==0.16.1").must()
     return lambda text: torch if "torch" in text else plain
 
 
