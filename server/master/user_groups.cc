@@ -56,9 +56,9 @@ void UserGroups::Resolve(const std::string& user, std::function<void()> done) {
 }
 
 void UserGroups::Refresh() {
-  // A lookup that is under way now is not enough: its user is looked up again with the next call.
   for (const std::string& user : ages_) users_.erase(user);
   ages_.clear();
+  for (auto& [user, waiting] : waiting_) waiting.outdated = true;
 }
 
 bool UserGroups::MayAsk(const std::string& user) {
@@ -67,7 +67,7 @@ bool UserGroups::MayAsk(const std::string& user) {
     if (net::EventLoop::Now() - failed->second <= options_.retry) return false;
     failed_.erase(failed);
   }
-  return waiting_.size() < options_.max_waiting;
+  return user == options_.process_user || waiting_.size() < options_.max_waiting;
 }
 
 void UserGroups::Ask(const std::string& user, std::function<void()> done) {
@@ -78,7 +78,11 @@ void UserGroups::Ask(const std::string& user, std::function<void()> done) {
     loop_->Cancel(timer_);
     timer_ = loop_->After(options_.timeout / 4, [this] { TimeOut(); });
   }
-  threads_.Run([this, user, lookup = lookup_] {
+  StartLookup(user);
+}
+
+void UserGroups::StartLookup(const std::string& user) {
+  (user == options_.process_user ? own_thread_ : threads_).Run([this, user, lookup = lookup_] {
     // The thread must not use this object. Only the function that it returns does, and that runs on
     // the loop's thread.
     return [this, user, groups = lookup(user)] { Answered(user, groups); };
@@ -103,6 +107,7 @@ void UserGroups::TimeOut() {
 
 void UserGroups::Answered(const std::string& user,
                           absl::StatusOr<std::vector<std::string>> groups) {
+  if (std::exchange(waiting_.at(user).outdated, false)) return StartLookup(user);
   if (groups.ok()) {
     Learn(user, *std::move(groups));
   } else {
@@ -117,8 +122,7 @@ void UserGroups::Answered(const std::string& user,
     failed_[user] = now;
     ++failures_;
   }
-  auto waiting = waiting_.extract(user);
-  if (waiting.empty()) return;
+  const auto waiting = waiting_.extract(user);
   for (const std::function<void()>& done : waiting.mapped().done) done();
 }
 

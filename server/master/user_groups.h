@@ -73,12 +73,14 @@ class UserGroups : public CallerResolver {
   struct Waiting {
     Micros since;
     std::vector<std::function<void()>> done;
+    bool outdated = false;  // the lookup began before the last Refresh
   };
 
   CallerGroups Of(const std::string& user, std::vector<std::string> groups) const;
   // Returns whether the user may be looked up now.
   bool MayAsk(const std::string& user);
   void Ask(const std::string& user, std::function<void()> done);
+  void StartLookup(const std::string& user);
   void Answered(const std::string& user, absl::StatusOr<std::vector<std::string>> groups);
   void Learn(const std::string& user, std::vector<std::string> groups);
   // Ends the wait of callers that have waited for too long, without an answer.
@@ -97,6 +99,8 @@ class UserGroups : public CallerResolver {
   // False after the destructor. Tasks that were posted to the loop check it.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   net::LookupThreads threads_;
+  // For the process user, whose lookups must not queue behind those that a frozen directory holds.
+  net::LookupThreads own_thread_{loop_};
 };
 
 }  // namespace jfs::master

@@ -143,6 +143,18 @@ TEST_F(UserGroupsTest, RefreshForgetsWhatWasAskedFor) {
   EXPECT_EQ(service_->lookups, 2);
 }
 
+TEST_F(UserGroupsTest, RefreshRepeatsALookupThatIsUnderWay) {
+  auto groups = New({.timeout = 3600 * kSecond});
+  bool done = false;
+  groups->Resolve("slow", [&] { done = true; });
+  while (service_->lookups == 0) loop_->RunOnce(kMillisecond);
+  groups->Refresh();
+  service_->LetTheSlowGo();
+  while (!done) loop_->RunOnce(kMillisecond);
+  EXPECT_EQ(service_->lookups, 2) << "the first answer may be older than the refresh";
+  EXPECT_NE(groups->Find("slow"), nullptr);
+}
+
 TEST_F(UserGroupsTest, StaleAnswersDoNotServe) {
   UserGroups::Options options;
   options.fresh = 0;
@@ -216,6 +228,16 @@ TEST_F(UserGroupsTest, UsersThatWaitAreBounded) {
   Learn(groups.get(), "alice");  // at once, without an answer
   EXPECT_EQ(groups->Find("alice"), nullptr);
   EXPECT_FALSE(slow_done);
+}
+
+// The data servers and the operator call under that name.
+TEST_F(UserGroupsTest, ProcessUserDoesNotWaitBehindOthers) {
+  for (const size_t max_waiting : {1, 2}) {
+    auto groups = New({.threads = 1, .max_waiting = max_waiting});
+    groups->Resolve("slow", [] {});
+    Learn(groups.get(), "hdfs");
+    EXPECT_NE(groups->Find("hdfs"), nullptr) << max_waiting;
+  }
 }
 
 TEST_F(UserGroupsTest, EndDoesNotWaitForALookupThatHangs) {
