@@ -125,6 +125,8 @@ class Compiler {
   }
 
   void ReadSyntax(const JsonField& definition) {
+    if (!definition.present())
+      return Fail("it has no serviceDef: use a download or a plug-in's cache, not an export");
     const std::vector<JsonField> resources = definition["resources"].Elements();
     if (resources.size() != 1 || resources[0]["name"].Text() != "path" ||
         !resources[0]["matcher"].Text().ends_with(".RangerPathResourceMatcher"))
@@ -208,7 +210,7 @@ class Compiler {
       resource->excludes = path["isExcludes"].Flag(false);
     } else {
       NoteUnsupported(
-          "a path that is empty, too long, an expression, or not ASCII with ignoreCase");
+          "a path that is missing, empty, too long, an expression, or not ASCII with ignoreCase");
       out->grants = false;
     }
     out->resources.push_back(std::move(resource).value_or(EveryPath()));
@@ -221,8 +223,10 @@ class Compiler {
       policy::Item item;
       for (const JsonField& access : field["accesses"].Elements()) {
         if (!access["isAllowed"].Flag(true)) continue;
-        const auto known = access_types_.find(access["type"].Text());
-        if (known == access_types_.end()) NoteUnsupported("an unknown type of access");
+        const std::string type = access["type"].Text();
+        const auto known = access_types_.find(type);
+        if (known == access_types_.end())
+          NoteUnsupported(Concat("the access type '", type.substr(0, 100), "'"));
         item.access |= known != access_types_.end() ? known->second
                        : restricts                  ? policy::kAllAccess
                                                     : 0;

@@ -163,7 +163,12 @@ TEST_F(CompilerTest, WrongTypeIsNoDefault) {
   Add("/a", "denyPolicyItems", Grant({"read"})[0]);
   EXPECT_EQ(MessageOf(Run().status()), "policies: 'denyPolicyItems' is not a list");
   service_ = json::object();
+  EXPECT_THAT(MessageOf(Run().status()), HasSubstr("has no serviceDef"));
+  service_["serviceDef"] = json::object();
   EXPECT_THAT(MessageOf(Run().status()), HasSubstr("serviceDef is not that of HDFS"));
+  const Document typo{"typo", "{\n \"a\": 1\n \"b\": 2}"};
+  EXPECT_EQ(MessageOf(Compile([&](DocumentKind) { return &typo; }).status()),
+            "typo: it has invalid JSON in line 3, column 4");
   const Document deep{"deep", std::string(5'000'000, '[')};
   EXPECT_EQ(MessageOf(Compile([&](DocumentKind) { return &deep; }).status()),
             "deep: it has more than 4000000 values");

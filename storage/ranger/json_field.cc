@@ -14,9 +14,18 @@ absl::StatusOr<nlohmann::json> ParseDocument(std::string_view text) {
   const auto begins_value = [](char c) { return c == ',' || c == '[' || c == '{'; };
   if (std::ranges::count_if(text, begins_value) > kMaxValues)
     return absl::InvalidArgumentError(Concat("it has more than ", kMaxValues, " values"));
-  nlohmann::json document = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
-  if (!document.is_object()) return absl::InvalidArgumentError("it is not a JSON object");
-  return document;
+  try {
+    if (auto document = nlohmann::json::parse(text); document.is_object()) return document;
+  } catch (const nlohmann::json::parse_error& error) {
+    // The library's own message quotes the last token, which may be huge.
+    const std::string_view before = text.substr(0, error.byte - 1);
+    return absl::InvalidArgumentError(Concat("it has invalid JSON in line ",
+                                             1 + std::ranges::count(before, '\n'), ", column ",
+                                             before.size() - before.rfind('\n')));
+  } catch (const nlohmann::json::out_of_range&) {
+    return absl::InvalidArgumentError("it has a number that is too large");
+  }
+  return absl::InvalidArgumentError("it is not a JSON object");
 }
 
 bool JsonField::Expect(bool has_type, const char* type) const {

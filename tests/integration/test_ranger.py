@@ -147,15 +147,15 @@ def test_ranger_admin_fails(check, admin, cluster, nameraft, work):
 
     generation, good = site.status()["generation"], json.dumps(service("prod", [everybody], 99))
     for fault, problem in [((500, b""), "HTTP status 500"), ((404, b"RANGER_ERROR_SERVICE_NOT_FOUND"), "HTTP status 404"),
-                           ((200, b"<html>Log in</html>"), "not a JSON object"), ((200, b"{}"), "not that of HDFS"),
-                           ((200, good[:-1].encode()), "not a JSON object"), ((200, good.replace('"prod"', '"test"').encode()), "service 'test'"),
+                           ((200, b"<html>Log in</html>"), "invalid JSON in line 1, column 1"), ((200, b"{}"), "has no serviceDef"),
+                           ((200, good[:-1].encode()), "invalid JSON"), ((200, good.replace('"prod"', '"test"').encode()), "service 'test'"),
                            ((200, good.replace('"denyPolicyItems": []', '"denyPolicyItems": 1').encode()), "'denyPolicyItems' is not a list"),
                            ((200, b" " * (65 << 20)), "larger than 64 MiB"), ((200, b"[" * (8 << 20)), "more than 4000000 values")]:
         admin.fault = fault
         site.await_problem(problem)
         check.prints(problem, f"{admin.url}/service/plugins/policies/download/prod: ", site.run("policy", "status"))
         check.that("the last set stays", site.status()["generation"] == generation and DENIED in site.fs("bob", "-ls", "/data/secret").text)
-    wait_for("the alarm", lambda: "Ranger's policies are outdated" in site.run("status").text, 60)
+    wait_for("the alarm", lambda: "Ranger's policies are missing, outdated" in site.run("status").text, 60)
     admin.fault = "hang"
     cluster("restart")
     check.succeeds("a restart while it hangs", site.fs("alice", "-ls", "/data/secret"))

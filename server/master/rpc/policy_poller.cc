@@ -105,7 +105,7 @@ void PolicyPoller::Replicate(Feed* feed, uint64_t generation) {
 void PolicyPoller::Finish(Feed* feed, const std::string& problem) {
   const std::string& name = config_->namespaces[feed->listener].name;
   if (const std::string before = std::exchange(feed->health.problem, problem); before != problem) {
-    problem.empty() ? spdlog::info(Concat("the policies of ", name, " are current again"))
+    problem.empty() ? spdlog::info(Concat("the problem with the policies of ", name, " has ended"))
                     : spdlog::warn(Concat("cannot update the policies of ", name, ": ", problem));
   }
   const bool enforced =

@@ -19,9 +19,10 @@ constexpr Kind kAll[] = {
     {&Counts::slow_steps, 5, "event_loop", "its event loop is slow: check CPU and disk"},
     {&Counts::slow_writes, 10, "writes", "writes keep taking more than half a second"},
     {&Counts::kms_failures, 1, "kms", "requests to the KMS fail"},
-    {&Counts::group_failures, 1, "groups", "lookups of groups fail or time out"},
+    {&Counts::group_failures, 1, "groups", "lookups of groups fail or time out: see its log"},
     {&Counts::policy_failures, 5, "policies",
-     "Ranger's policies are outdated or not fully supported: see 'nameraft policy status'"},
+     "Ranger's policies are missing, outdated or not fully supported, which can lock users out: "
+     "see 'nameraft policy status'"},
     {&Counts::dropped_audit_lines, 1, "audit_log", "its audit log drops lines"},
 };
 
