@@ -54,7 +54,8 @@ absl::StatusOr<LdapConnection> LdapConnection::Open(const Options& options) {
     if (handshake.wait_for(std::chrono::microseconds(timeout)) != std::future_status::ready)
       shutdown(fd, SHUT_RDWR);
     JFS_RETURN_IF_ERROR(connection.Check(
-        "the TLS handshake has timed out, or the certificate is not trusted for this host",
+        "the TLS handshake has failed (a timeout, a port without TLS, or a certificate that is not "
+        "trusted for this host)",
         handshake.get()));
   }
   std::string password = options.password;
@@ -126,6 +127,25 @@ absl::StatusOr<std::vector<LdapConnection::Entry>> LdapConnection::Search(
     }
   }
   return entries;
+}
+
+bool IsLdapFilter(std::string text) {
+  if (text.size() > 8192) return false;  // the parser is recursive
+  // libldap offers its parser only as a part of requests. This one needs no connection.
+  LDAP* handle = nullptr;
+  CHECK_EQ(ldap_initialize(&handle, "ldap://"), LDAP_SUCCESS);
+  berval encoded = {};
+  const int code = ldap_create_assertion_control_value(handle, text.data(), &encoded);
+  ldap_memfree(encoded.bv_val);
+  ldap_unbind_ext_s(handle, nullptr, nullptr);
+  return code == LDAP_SUCCESS;
+}
+
+bool IsLdapDn(const std::string& text) {
+  LDAPDN parsed = nullptr;
+  const int code = ldap_str2dn(text.c_str(), &parsed, LDAP_DN_FORMAT_LDAP);
+  ldap_dnfree(parsed);
+  return code == LDAP_SUCCESS;
 }
 
 std::string EscapeLdapValue(std::string value) {

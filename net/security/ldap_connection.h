@@ -48,6 +48,11 @@ class LdapConnection {
   std::shared_ptr<ldap> handle_;
 };
 
+// Return whether a text has the syntax of a filter (RFC 4515) of up to 8 KiB, or of a DN (RFC
+// 4514).
+bool IsLdapFilter(std::string text);
+bool IsLdapDn(const std::string& text);
+
 // Returns a value as a filter must have it (RFC 4515).
 std::string EscapeLdapValue(std::string value);
 

@@ -25,10 +25,9 @@ class GroupSearch {
   absl::StatusOr<std::vector<std::string>> Run(const std::string& name) {
     JFS_ASSIGN_OR_RETURN(
         const std::vector<Entry> users,
-        connection_->Search(
-            options_.user_base,
-            absl::StrReplaceAll(options_.user_filter, {{"{0}", EscapeLdapValue(name)}}),
-            {options_.uid_attribute, options_.gid_attribute, options_.member_of_attribute}));
+        Search(options_.user_base,
+               absl::StrReplaceAll(options_.user_filter, {{"{0}", EscapeLdapValue(name)}}),
+               {options_.uid_attribute, options_.gid_attribute, options_.member_of_attribute}));
     if (users.empty()) return groups_;
     if (users.size() > 1) {
       return absl::FailedPreconditionError(
@@ -41,7 +40,15 @@ class GroupSearch {
     return groups_;
   }
 
+  const std::string& last_search() const { return last_search_; }
+
  private:
+  absl::StatusOr<std::vector<Entry>> Search(const std::string& base, const std::string& filter,
+                                            std::vector<std::string> attributes) {
+    last_search_ = Concat(filter, " below '", base, "'");
+    return connection_->Search(base, filter, std::move(attributes));
+  }
+
   static std::string Equals(const std::string& attribute, const std::string& value) {
     return Concat("(", attribute, "=", EscapeLdapValue(value), ")");
   }
@@ -70,9 +77,8 @@ class GroupSearch {
   absl::StatusOr<std::vector<std::string>> AddGroups(const std::string& alternatives) {
     JFS_ASSIGN_OR_RETURN(
         const std::vector<Entry> found,
-        connection_->Search(options_.group_base,
-                            Concat("(&", options_.group_filter, "(|", alternatives, "))"),
-                            {options_.name_attribute}));
+        Search(options_.group_base, Concat("(&", options_.group_filter, "(|", alternatives, "))"),
+               {options_.name_attribute}));
     std::vector<std::string> added;
     for (const Entry& group : found) {
       JFS_ASSIGN_OR_RETURN(std::string name, ValueOf(group, options_.name_attribute));
@@ -105,11 +111,11 @@ class GroupSearch {
   LdapConnection* const connection_;
   std::vector<std::string> groups_;  // in the directory's order
   std::set<std::string> names_, dns_;
+  std::string last_search_;
 };
 
-absl::StatusOr<std::vector<std::string>> FindAt(const std::string& url,
-                                                const LdapGroups::Options& options,
-                                                const std::string& user) {
+absl::StatusOr<FoundGroups> FindAt(const std::string& url, const LdapGroups::Options& options,
+                                   const std::string& user) {
   LdapConnection::Options server = {.url = url,
                                     .ca_file = options.ca_file,
                                     .bind_user = options.bind_user,
@@ -125,16 +131,21 @@ absl::StatusOr<std::vector<std::string>> FindAt(const std::string& url,
       return absl::FailedPreconditionError(Concat(options.bind_password_file, " is empty"));
   }
   JFS_ASSIGN_OR_RETURN(LdapConnection connection, LdapConnection::Open(server));
-  return GroupSearch(options, &connection).Run(user);
+  GroupSearch search(options, &connection);
+  FoundGroups found;
+  JFS_ASSIGN_OR_RETURN(found.names, search.Run(user));
+  if (found.names.empty())
+    found.why_none = Concat("nothing at ", url, " matches ", search.last_search());
+  return found;
 }
 
 }  // namespace
 
-absl::StatusOr<std::vector<std::string>> LdapGroups::Find(const std::string& user) {
+absl::StatusOr<FoundGroups> LdapGroups::Find(const std::string& user) {
   std::string errors;
   for (size_t first = preferred_, i = 0; i < options_.urls.size(); ++i) {
     const size_t index = (first + i) % options_.urls.size();
-    absl::StatusOr<std::vector<std::string>> groups = FindAt(options_.urls[index], options_, user);
+    absl::StatusOr<FoundGroups> groups = FindAt(options_.urls[index], options_, user);
     if (groups.ok()) {
       preferred_ = index;
       return groups;

@@ -14,6 +14,12 @@
 
 namespace jfs::security {
 
+struct FoundGroups {
+  std::vector<std::string> names;
+  // For the log, if there are none: a wrong filter or base has no other symptom.
+  std::string why_none = {};
+};
+
 // Finds the groups of users in an LDAP directory, with the searches of Hadoop's LdapGroupsMapping.
 // Unlike that, it never turns a failed or truncated search into fewer groups, because a missing
 // group can widen access. Thread-safe.
@@ -37,7 +43,7 @@ class LdapGroups {
 
   // Returns no groups for a user whom the directory does not know. It blocks, and tries each server
   // once, beginning with the last one that has answered. The error names them all.
-  absl::StatusOr<std::vector<std::string>> Find(const std::string& user);
+  absl::StatusOr<FoundGroups> Find(const std::string& user);
 
  private:
   const Options options_;

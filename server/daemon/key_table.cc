@@ -103,7 +103,10 @@ std::string KeyTable::Nearest(std::string_view key) const {
   for (const KeyInfo& info : known) {
     if (info.name == Concat("store.", key)) return std::string(info.name);
     const size_t distance = EditDistance(key, info.name);
-    if (distance < best_distance) {
+    // A long common prefix alone, as Hadoop's keys have, does not make two keys similar.
+    const auto common = std::ranges::mismatch(key, info.name).in1 - key.begin();
+    const size_t rest = key.size() - common;
+    if (distance < best_distance && (rest == 0 || distance <= std::max<size_t>(3, rest / 2))) {
       best_distance = distance;
       best = info.name;
     }

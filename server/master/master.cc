@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_join.h"
+
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/base/version.h"
@@ -49,12 +51,18 @@ rpc::IpcServer::Options ClientLimits(const Config& config,
   return options;
 }
 
+absl::StatusOr<security::FoundGroups> FindSystemGroups(const std::string& user) {
+  JFS_ASSIGN_OR_RETURN(std::vector<std::string> names, os::SystemGroups(user));
+  return security::FoundGroups{std::move(names)};
+}
+
 UserGroups::Lookup GroupLookupOf(const Config& config) {
-  if (!config.ldap.has_value()) return os::SystemGroups;
+  if (!config.ldap.has_value()) return FindSystemGroups;
+  spdlog::info("groups come from LDAP: {}", absl::StrJoin(config.ldap->urls, ", "));
   // An outage of the directory must not lock out the servers, or their operator.
   return [ldap = std::make_shared<security::LdapGroups>(*config.ldap),
           own = FindOwnUser(config.security)](const std::string& user) {
-    return user == own ? os::SystemGroups(user) : ldap->Find(user);
+    return user == own ? FindSystemGroups(user) : ldap->Find(user);
   };
 }
 

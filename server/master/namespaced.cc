@@ -10,6 +10,7 @@
 #include "server/master/admin/new_cluster.h"
 #include "server/master/config/config.h"
 #include "server/master/config/key_classes.h"
+#include "server/master/config/ldap_config.h"
 #include "server/master/config/namespace_names.h"
 #include "server/master/config/security_warnings.h"
 #include "server/master/master.h"
@@ -48,6 +49,7 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
   JFS_ASSIGN_OR_RETURN(Config config, Interpret(settings, machine_name));
   const daemon::ConfigReader reader(settings, kNamespaced.keys);
   JFS_RETURN_IF_ERROR(CheckTlsFiles(reader, config.security));
+  JFS_RETURN_IF_ERROR(CheckLdapFiles(reader));
   // Otherwise it would go unnoticed until this master leads.
   if (const std::string& file = config.namenode.kms_ca_file;
       !file.empty() && os::ReadSmallFile(file, 16 << 20).value_or("").find("CERTIFICATE-----") ==

@@ -36,10 +36,11 @@ const CallerGroups* UserGroups::Find(const std::string& user) {
   if (it == users_.end()) return nullptr;
   User& known = it->second;
   if (known.permanent) return &known.groups;
-  const Duration age = net::EventLoop::Now() - known.at;
-  if (age > options_.stale) return nullptr;
+  const Micros now = net::EventLoop::Now();
+  const Duration age = now - known.at;
+  if (age > options_.stale || now - known.tried > options_.fresh) return nullptr;
   ages_.splice(ages_.end(), ages_, known.age);
-  if (age > options_.fresh && !waiting_.contains(user) && MayAsk(user)) Ask(user, nullptr);
+  if (age > options_.renew && !waiting_.contains(user) && MayAsk(user)) Ask(user, nullptr);
   return &known.groups;
 }
 
@@ -50,6 +51,7 @@ void UserGroups::Resolve(const std::string& user, std::function<void()> done) {
     it->second.done.push_back(std::move(done));
     return;
   }
+  FallBack(user);
   loop_->Post([alive = alive_, done = std::move(done)] {
     if (*alive) done();
   });
@@ -89,11 +91,17 @@ void UserGroups::StartLookup(const std::string& user) {
   });
 }
 
+void UserGroups::FallBack(const std::string& user) {
+  if (const auto it = users_.find(user); it != users_.end())
+    it->second.tried = net::EventLoop::Now();
+}
+
 void UserGroups::TimeOut() {
   const Micros now = net::EventLoop::Now();
   std::vector<std::function<void()>> tired;
   for (auto& [user, waiting] : waiting_) {
     if (now - waiting.since <= options_.timeout) continue;
+    FallBack(user);
     for (std::function<void()>& done : std::exchange(waiting.done, {})) {
       tired.push_back(std::move(done));
     }
@@ -105,22 +113,24 @@ void UserGroups::TimeOut() {
   for (const std::function<void()>& done : tired) done();
 }
 
-void UserGroups::Answered(const std::string& user,
-                          absl::StatusOr<std::vector<std::string>> groups) {
+void UserGroups::Answered(const std::string& user, absl::StatusOr<security::FoundGroups> groups) {
   if (std::exchange(waiting_.at(user).outdated, false)) return StartLookup(user);
+  const Micros now = net::EventLoop::Now();
   if (groups.ok()) {
-    Learn(user, *std::move(groups));
+    if (const auto more = groups->why_none.empty() ? std::nullopt : log_limit_.Admit("none", now))
+      spdlog::info(Concat("user ", user, " has no groups: ", groups->why_none, *more));
+    Learn(user, std::move(groups->names));
   } else {
-    const Micros now = net::EventLoop::Now();
     if (const auto more = log_limit_.Admit("lookup", now)) {
       spdlog::warn(Concat("cannot look up the groups of user ", user, ": ",
-                          groups.status().ToString(), "; known groups are used for ",
-                          options_.stale / kSecond, " s", *more));
+                          groups.status().ToString(), "; cached groups stay valid for ",
+                          options_.stale / kSecond, " s, and other users are refused", *more));
     }
     // Only recent failures matter.
     if (failed_.size() >= options_.max_waiting) failed_.clear();
     failed_[user] = now;
     ++failures_;
+    FallBack(user);
   }
   const auto waiting = waiting_.extract(user);
   for (const std::function<void()>& done : waiting.mapped().done) done();
@@ -134,7 +144,7 @@ void UserGroups::Learn(const std::string& user, std::vector<std::string> groups)
     ages_.splice(ages_.end(), ages_, it->second.age);
   }
   it->second.groups = Of(user, std::move(groups));
-  it->second.at = net::EventLoop::Now();
+  it->second.at = it->second.tried = net::EventLoop::Now();
   while (ages_.size() > options_.max_users) {
     users_.erase(ages_.front());
     ages_.pop_front();

@@ -15,7 +15,7 @@
 #include "net/event_loop.h"
 #include "net/log_limit.h"
 #include "net/lookup_threads.h"
-#include "os/system_names.h"
+#include "net/security/ldap_groups.h"
 #include "server/master/rpc/group_waiter.h"
 
 namespace jfs::master {
@@ -31,8 +31,9 @@ class UserGroups : public CallerResolver {
     std::string superuser_group;
     std::map<std::string, std::vector<std::string>> static_groups;
     size_t max_users = 10'000;  // remembered; the least recently used one is forgotten first
-    // After this time, an answer is still used, but the system is asked again. So callers do not
-    // wait.
+    // After this time, a call starts a lookup in the background, so that active users never wait.
+    Duration renew = 240 * kSecond;
+    // After this time, callers wait for a lookup, and get the old answer only if that fails.
     Duration fresh = 300 * kSecond;
     // After this time, an answer is no longer used.
     Duration stale = 3600 * kSecond;
@@ -46,16 +47,17 @@ class UserGroups : public CallerResolver {
   };
   // Returns the groups of a user, or an error if they must be asked for later. It may run longer
   // than the UserGroups object lives, so it must own everything that it uses.
-  using Lookup = std::function<absl::StatusOr<std::vector<std::string>>(const std::string& user)>;
+  using Lookup = std::function<absl::StatusOr<security::FoundGroups>(const std::string& user)>;
 
   // `loop` must outlive this object. Several threads call `lookup` at the same time.
-  UserGroups(net::EventLoop* loop, Options options, Lookup lookup = os::SystemGroups);
+  UserGroups(net::EventLoop* loop, Options options, Lookup lookup);
   ~UserGroups() override;
   UserGroups(const UserGroups&) = delete;
   UserGroups& operator=(const UserGroups&) = delete;
 
   const CallerGroups* Find(const std::string& user) override;
   void Resolve(const std::string& user, std::function<void()> done) override;
+  bool Remembers(const std::string& user) const override { return users_.contains(user); }
   void Refresh() override;
 
   size_t remembered() const { return users_.size(); }
@@ -65,7 +67,8 @@ class UserGroups : public CallerResolver {
  private:
   struct User {
     CallerGroups groups;
-    Micros at;
+    Micros at;     // of the answer
+    Micros tried;  // when a lookup last gave an answer, failed or timed out
     bool permanent = false;
     std::list<std::string>::iterator age;  // in ages_; unused for permanent users
   };
@@ -81,8 +84,10 @@ class UserGroups : public CallerResolver {
   bool MayAsk(const std::string& user);
   void Ask(const std::string& user, std::function<void()> done);
   void StartLookup(const std::string& user);
-  void Answered(const std::string& user, absl::StatusOr<std::vector<std::string>> groups);
+  void Answered(const std::string& user, absl::StatusOr<security::FoundGroups> groups);
   void Learn(const std::string& user, std::vector<std::string> groups);
+  // Lets the old answer serve, if there is one, because no new one can be had now.
+  void FallBack(const std::string& user);
   // Ends the wait of callers that have waited for too long, without an answer.
   void TimeOut();
 

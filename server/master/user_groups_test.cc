@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,12 +46,12 @@ class UserGroupsTest : public testing::Test {
     options.superuser_group = "supergroup";
     return std::make_unique<UserGroups>(
         loop_.get(), std::move(options),
-        [service = service_](const std::string& user) -> absl::StatusOr<std::vector<std::string>> {
+        [service = service_](const std::string& user) -> absl::StatusOr<security::FoundGroups> {
           ++service->lookups;
           if (user == "slow") service->AwaitTheSlow();
           if (service->down) return absl::UnavailableError("no LDAP server answers");
-          if (user == "carol") return std::vector<std::string>{"staff", "supergroup"};
-          return std::vector<std::string>{user + "-group"};
+          if (user == "carol") return security::FoundGroups{{"staff", "supergroup"}};
+          return security::FoundGroups{{user + "-group"}};
         });
   }
   ~UserGroupsTest() override { service_->LetTheSlowGo(); }
@@ -120,13 +121,31 @@ TEST_F(UserGroupsTest, TheOneNotAskedForLongestIsForgotten) {
 
 TEST_F(UserGroupsTest, OldAnswersServeWhileTheyAreRenewed) {
   UserGroups::Options options;
-  options.fresh = 0;
+  options.renew = 0;
   auto groups = New(options);
   Learn(groups.get(), "a");
   const int before = service_->lookups;
   while (service_->lookups == before) {
     ASSERT_NE(groups->Find("a"), nullptr);
     loop_->RunOnce(kMillisecond);
+  }
+}
+
+// A user who was idle must not get one more call with a group that has been revoked.
+TEST_F(UserGroupsTest, ExpiredAnswerServesOnlyIfTheLookupFails) {
+  for (const bool hangs : {false, true}) {
+    service_->down = false;
+    auto groups = New({.fresh = kSecond, .threads = 1, .timeout = 100 * kMillisecond});
+    while (!groups->Remembers("carol")) Learn(groups.get(), "carol");
+    const Micros expired = net::EventLoop::Now() + kSecond;
+    while (net::EventLoop::Now() <= expired) loop_->RunOnce(10 * kMillisecond);
+    EXPECT_EQ(groups->Find("carol"), nullptr);
+    service_->down = true;
+    if (hangs) groups->Resolve("slow", [] {});
+    std::optional<bool> served;
+    groups->Resolve("carol", [&] { served = groups->Find("carol") != nullptr; });
+    while (!served.has_value()) loop_->RunOnce(10 * kMillisecond);
+    EXPECT_TRUE(*served) << hangs;
   }
 }
 
@@ -157,7 +176,6 @@ TEST_F(UserGroupsTest, RefreshRepeatsALookupThatIsUnderWay) {
 
 TEST_F(UserGroupsTest, StaleAnswersDoNotServe) {
   UserGroups::Options options;
-  options.fresh = 0;
   options.stale = 0;
   auto groups = New(options);
   Learn(groups.get(), "a");
@@ -167,7 +185,7 @@ TEST_F(UserGroupsTest, StaleAnswersDoNotServe) {
 
 TEST_F(UserGroupsTest, NameServiceThatFailsTakesNobodysGroupsAway) {
   UserGroups::Options options;
-  options.fresh = 0;
+  options.renew = 0;
   options.retry = 0;
   auto groups = New(options);
   Learn(groups.get(), "carol");

@@ -117,6 +117,7 @@ def test_a_failure_is_never_a_shorter_list(check, cluster, directory, work):
     check.prints("a member of the group", "Permission denied", can_read(cluster, "alice"))
     check.succeeds("a superuser", can_read(cluster, "bob"))
     check.succeeds("an unknown user", can_read(cluster, "nobody"))
+    check.prints("the search that found nothing", "matches (&(objectClass=account)(uid=nobody)) below 'dc=test'", log())
     refused("a truncated result", "busy", "Size limit exceeded")
     for changes, user, reason in [({}, "twin", "match the user's filter"), ({"base": "dc=other"}, "alice", "No such object"),
                                   ({"search.attr.group.name": "description"}, "alice", "has no readable description"),

@@ -308,6 +308,9 @@ TEST_P(ConfigErrors, NamePlaceKeyAndWayOut) {
 
 const std::string kMeta = kOne;
 const std::string kRaft = kThree;
+const std::string kLdap =
+    "hadoop.security.group.mapping=LdapGroupsMapping\n"
+    "hadoop.security.group.mapping.ldap.url=ldap://a\nhadoop.security.group.mapping.ldap.";
 
 // Returns the settings that a mirror needs, without the line of `key`.
 std::string Without(std::string_view left_out) {
@@ -483,6 +486,20 @@ INSTANTIATE_TEST_SUITE_P(
                   kMeta + "hadoop.security.group.mapping.ldap.url=ldap://a/dc=b\n"
                           "hadoop.security.group.mapping=LdapGroupsMapping\n",
                   "f.cfg:2: hadoop.security.group.mapping.ldap.url: must be", "without DNs"},
+        ErrorCase{"LdapFilterFromXml",
+                  kMeta + kLdap + "search.filter.user=(&amp;(objectClass=account)(uid={0}))\n",
+                  "f.cfg:4: hadoop.security.group.mapping.ldap.search.filter.user: is no", "&amp;"},
+        ErrorCase{"LdapFilterUnclosed", kMeta + kLdap + "search.filter.group=(cn=*\n",
+                  "f.cfg:4: hadoop.security.group.mapping.ldap.search.filter.group: is no",
+                  "parentheses"},
+        ErrorCase{"LdapBase", kMeta + kLdap + "base=example.com\n",
+                  "f.cfg:4: hadoop.security.group.mapping.ldap.base: is no DN", "dc=example"},
+        ErrorCase{"LdapPassword", kMeta + kLdap + "bind.password=x\n",
+                  "f.cfg:4: hadoop.security.group.mapping.ldap.bind.password: there is no such key",
+                  "bind.password.file?"},
+        ErrorCase{"OnlyThePrefixIsSimilar", kMeta + kLdap + "num.attempts=3\n",
+                  "f.cfg:4: hadoop.security.group.mapping.ldap.num.attempts: there is no such key",
+                  "--help lists them all"},
         ErrorCase{"PlainRanger", kMeta + "ranger.plugin.hdfs.policy.rest.url=http://ranger:6080\n",
                   "f.cfg:2: ranger.plugin.hdfs.policy.rest.url: must be", "only on loopback"},
         ErrorCase{"RangerFallback", kMeta + "ranger.plugin.hdfs.policy.rest.url=file:///etc\n",

@@ -7,6 +7,8 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/security/ldap_connection.h"
+#include "os/posix.h"
 
 namespace jfs::master {
 namespace {
@@ -72,12 +74,31 @@ absl::StatusOr<std::optional<security::LdapGroups::Options>> ReadLdapConfig(
   }
   if (!absl::StrContains(out.user_filter, "{0}"))
     return reader.Error(LdapKey("search.filter.user"), "must have {0} for the user's name");
+  for (const char* const name : {"search.filter.user", "search.filter.group"}) {
+    if (!text(name).empty() && !security::IsLdapFilter(text(name)))
+      return reader.Error(LdapKey(name),
+                          "is no LDAP filter: check its parentheses, and write & for XML's &amp;");
+  }
+  for (const char* const name : {"base", "userbase", "groupbase"}) {
+    if (!security::IsLdapDn(text(name)))
+      return reader.Error(LdapKey(name), "is no DN, such as dc=example,dc=com");
+  }
   JFS_RETURN_IF_ERROR(
       reader.Number(LdapKey("search.group.hierarchy.levels"), &out.hierarchy_levels));
   JFS_RETURN_IF_ERROR(reader.Time(LdapKey("connection.timeout.ms"), &out.connect_timeout));
   JFS_RETURN_IF_ERROR(reader.Time(LdapKey("read.timeout.ms"), &out.read_timeout));
   JFS_RETURN_IF_ERROR(reader.Time(LdapKey("directory.search.timeout"), &out.search_timeout));
   return out;
+}
+
+absl::Status CheckLdapFiles(const daemon::ConfigReader& reader) {
+  for (const std::string& key :
+       {LdapKey("bind.password.file"), std::string("namespace.ldap.ca-file")}) {
+    if (!reader.Has(LdapKey("url")) || reader.Text(key).empty()) continue;
+    if (const auto read = os::ReadSmallFile(reader.Text(key), 16 << 20); !read.ok())
+      return reader.Error(key, MessageOf(read.status()));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace jfs::master

@@ -11,7 +11,7 @@ namespace jfs::master {
 void GroupWaiter::Wait(const std::string& user, const std::string& address, size_t bytes,
                        Done done) {
   if (calls_ >= kMaxCalls || bytes_ + bytes > kMaxBytes ||
-      !hosts_->AdmitLookup(user, address, net::EventLoop::Now())) {
+      !(resolver_->Remembers(user) || hosts_->AdmitLookup(user, address, net::EventLoop::Now()))) {
     return done(nullptr);
   }
   ++calls_;

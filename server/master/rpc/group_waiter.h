@@ -29,6 +29,8 @@ class CallerResolver {
   // Looks up `user`, and later calls `done` on the loop's thread. Then Find has an answer, or still
   // returns null if the groups cannot be found out now.
   virtual void Resolve(const std::string& user, std::function<void()> done) = 0;
+  // Returns whether `user` was looked up before, even if that answer has expired.
+  virtual bool Remembers(const std::string& /*user*/) const { return false; }
   // Forgets what it learned, so that changes of the system's groups take effect at once.
   virtual void Refresh() {}
 };

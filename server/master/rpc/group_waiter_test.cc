@@ -46,6 +46,18 @@ TEST_F(GroupWaiterTest, CallsThatWaitForGroupsAreBounded) {
   EXPECT_EQ(results_[9].error->exception_class, "org.apache.hadoop.HadoopIllegalArgumentException");
 }
 
+TEST_F(GroupWaiterTest, ReturningUsersAreNotLimitedLikeNewOnes) {
+  HostPolicy hosts({.superuser_hosts = {}});
+  GroupWaiter waiter(&resolver_, &hosts);
+  const auto wait = [&](const std::string& user) {
+    waiter.Wait(user, "10.0.2.7", 0, [](const CallerGroups*) {});
+  };
+  for (int i = 0; i < 1000; ++i) wait(std::to_string(i));
+  EXPECT_EQ(resolver_.waiting.size(), HostPolicy::kLookupsPerMinute);
+  wait("idle");
+  EXPECT_EQ(resolver_.waiting.size(), HostPolicy::kLookupsPerMinute + 1);
+}
+
 TEST_F(GroupWaiterTest, GroupsThatDoNotBecomeKnownAreAskedForAgain) {
   auto client = Client("slow");
   client->Submit(kClientProtocol, "mkdirs", Mkdirs());

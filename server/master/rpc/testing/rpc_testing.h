@@ -37,6 +37,7 @@ class FakeResolver : public CallerResolver {
   void Resolve(const std::string&, std::function<void()> done) override {
     waiting.push_back(std::move(done));
   }
+  bool Remembers(const std::string& user) const override { return user == "idle"; }
   void Refresh() override { ++refreshes; }
 
   bool slow_known = false;
