@@ -22,7 +22,7 @@ namespace {
 using policy::Policy;
 using policy::Principals;
 
-constexpr size_t kMaxUnsupportedLines = 1000, kMaxPatternBytes = 8000;
+constexpr size_t kMaxUnsupportedLines = 1000, kMaxPatternBytes = 8000, kMaxPolicies = 200'000;
 // Paths, wildcards and tokens of all policies together. Each takes about 200 bytes of memory.
 constexpr uint64_t kMaxPatternParts = 1'000'000;
 // For all roles together, including inner ones each time that they are reached.
@@ -113,8 +113,15 @@ class Compiler {
   void ReadService(const JsonField& service) {
     set_.service = service["serviceName"].Text().substr(0, 255);
     set_.version = std::max<int64_t>(service["policyVersion"].Number(0), 0);
-    if (!service["policyDeltas"].Elements().empty()) Fail("it has only changes of the policies");
     ReadSyntax(service["serviceDef"]);
+    // Ranger leaves out an empty list of policies, but never the version. To its plug-in, an empty
+    // list of changes means that nothing has changed.
+    const bool listed = service["policies"].present();
+    if (const JsonField changes = service["policyDeltas"];
+        listed ? !changes.Elements().empty() : changes.present())
+      Fail("it has only changes of the policies");
+    if (!listed && !service["policyVersion"].present())
+      Fail("it has no policies, and no policyVersion");
     ReadAccessTypes(service["serviceDef"]);
     ReadSettings(service["serviceConfig"]);
     for (const JsonField& one : service["policies"].Elements()) ReadPolicy(one, Policy::kNoZone);
@@ -240,13 +247,21 @@ class Compiler {
       SortNames(&item.principals);
       for (const std::string& role : field["roles"].Texts())
         item.roles.push_back(role_numbers_.try_emplace(role, role_numbers_.size()).first->second);
-      items.push_back(std::move(item));
+      // Others never match, and a small document could have millions of them.
+      const Principals& who = item.principals;
+      if (item.access != 0 && (who.everybody || who.owner || !who.users.empty() ||
+                               !who.groups.empty() || !item.roles.empty()))
+        items.push_back(std::move(item));
     }
     return items;
   }
 
   void ReadPolicy(const JsonField& field, size_t zone) {
-    if (!field["isEnabled"].Flag(true) || field["policyType"].Number(0) != 0) return;
+    // Types 1 to 3 are masks, row filters and audit filters.
+    const int64_t type = field["policyType"].Number(0);
+    if (!field["isEnabled"].Flag(true) || (type >= 1 && type <= 3)) return;
+    if (set_.policies.size() >= kMaxPolicies)
+      return Fail(Concat("it has more than ", kMaxPolicies, " policies"));
     Policy out{.id = static_cast<uint64_t>(field["id"].Number(0)),
                .name = field["name"].Text().substr(0, 255),
                .zone = static_cast<uint32_t>(zone),
@@ -256,6 +271,7 @@ class Compiler {
       NoteUnsupported(feature);
       out.grants = false;
     };
+    if (type != 0) only_deny("an unknown type");
     const int64_t priority = field["policyPriority"].Number(0);
     out.priority = priority == 0 || priority == 1 ? priority : Policy::kHighestPriority;
     if (out.priority == Policy::kHighestPriority) only_deny("an unknown priority");
@@ -281,15 +297,16 @@ class Compiler {
     set_.roles.resize(role_numbers_.size());
     uint64_t work = 0;
     for (const auto& [name, number] : role_numbers_) {
-      // Ranger does not delete a role that is in use, so the documents are from different moments.
-      if (!roles.contains(name))
-        return Fail(Concat("it lacks the role ", name.substr(0, 100), ", which a policy names"));
       Principals& members = set_.roles[number];
       std::set<std::string> seen = {name};
       for (std::vector<std::string> open = {name}; !open.empty();) {
         const auto role = roles.find(open.back());
+        // Ranger does not delete a role that is in use, so the documents are from different
+        // moments.
+        if (role == roles.end())
+          return Fail(
+              Concat("it lacks the role ", open.back().substr(0, 100), ", which a policy needs"));
         open.pop_back();
-        if (role == roles.end()) continue;
         const auto each = [&](const char* list, const auto& add) {
           for (const JsonField& member : role->second[list].Elements()) {
             std::string text = member["name"].Text();

@@ -112,6 +112,8 @@ TEST_F(CompilerTest, UserWithoutGroupsGetsTheirDenialsButNotTheirGrants) {
 TEST_F(CompilerTest, RolesMayFormCycles) {
   Add("/a", "denyPolicyItems", Grant({"read"}, "roles", "outer"));
   EXPECT_THAT(MessageOf(Run().status()), HasSubstr("roles: it lacks the role outer"));
+  roles_ = json::parse(R"({"rangerRoles": [{"name": "outer", "roles": [{"name": "inner"}]}]})");
+  EXPECT_THAT(MessageOf(Run().status()), HasSubstr("roles: it lacks the role inner"));
   roles_ = json::parse(R"({"rangerRoles": [{"name": "outer", "roles": [{"name": "inner"}]},
       {"name": "inner", "roles": [{"name": "outer"}], "groups": [{"name": "staff"}]}]})");
   EXPECT_EQ(Ask("/a"), -1);
@@ -172,6 +174,26 @@ TEST_F(CompilerTest, WrongTypeIsNoDefault) {
   const Document deep{"deep", std::string(5'000'000, '[')};
   EXPECT_EQ(MessageOf(Compile([&](DocumentKind) { return &deep; }).status()),
             "deep: it has more than 4000000 values");
+}
+
+TEST_F(CompilerTest, AMalformedDocumentDropsNoDenial) {
+  Add("/a", "denyPolicyItems", Grant({"read"}))["policyType"] = 7;
+  EXPECT_EQ(Ask("/a"), -1);
+  service_["policies"][0]["denyPolicyItems"][0]["groups"] = json::array({nullptr});
+  EXPECT_EQ(MessageOf(Run().status()), "policies: 'groups' is not a list without null");
+  service_.erase("policies");
+  EXPECT_THAT(MessageOf(Run().status()), HasSubstr("no policies"));
+  service_["policyVersion"] = 2;
+  EXPECT_EQ(Run().status(), absl::OkStatus()) << "the last policy was deleted";
+  service_["policyDeltas"] = json::array();
+  EXPECT_THAT(MessageOf(Run().status()), HasSubstr("only changes"));
+}
+
+TEST_F(CompilerTest, EmptyItemsAndPoliciesHaveABoundedCost) {
+  Add("/a", "policyItems", json(std::vector<json>(1000, json::object())));
+  EXPECT_TRUE(Run()->policies.at(0).allow.empty());
+  service_["policies"] = std::vector<json>(200'001, json::object());
+  EXPECT_THAT(MessageOf(Run().status()), HasSubstr("more than 200000 policies"));
 }
 
 TEST_F(CompilerTest, PoliciesThatDifferAfterAWildcardAreNotAllTried) {

@@ -44,6 +44,8 @@ JsonField JsonField::operator[](const char* key) const {
 std::vector<JsonField> JsonField::Elements() const {
   std::vector<JsonField> elements;
   if (!Expect(present() && value_->is_array(), "a list")) return elements;
+  if (!Expect(std::ranges::none_of(*value_, &nlohmann::json::is_null), "a list without null"))
+    return elements;
   for (const nlohmann::json& element : *value_) elements.emplace_back(&element, name_, error_);
   return elements;
 }

@@ -15,8 +15,8 @@ namespace jfs::ranger {
 // Returns a JSON object. Its memory is bounded, also for hostile text.
 absl::StatusOr<nlohmann::json> ParseDocument(std::string_view text);
 
-// A value in a document, which may be absent. Null counts as absent. Any other wrong type is an
-// error, and never a default, because that could drop a denial.
+// A value in a document, which may be absent. Null counts as absent, except in a list. Any other
+// wrong type is an error, and never a default, because that could drop a denial.
 class JsonField {
  public:
   // Both pointers must outlive the field. `*error` gets the first error of this field or its parts.
