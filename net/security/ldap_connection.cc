@@ -5,6 +5,7 @@
 #include <openldap.h>
 #include <sys/socket.h>
 
+#include <cerrno>
 #include <chrono>
 #include <future>
 
@@ -18,10 +19,6 @@
 
 namespace jfs::security {
 namespace {
-
-timeval TimevalOf(Duration duration) {
-  return {static_cast<time_t>(duration / kSecond), static_cast<suseconds_t>(duration % kSecond)};
-}
 
 std::string TakeLdapText(char* text) {
   const absl::Cleanup free = [text] { ldap_memfree(text); };
@@ -48,21 +45,21 @@ absl::StatusOr<LdapConnection> LdapConnection::Open(const Options& options) {
   (void)socket.Release();
   connection.handle_.reset(handle, [](LDAP* one) { ldap_unbind_ext_s(one, nullptr, nullptr); });
   JFS_RETURN_IF_ERROR(connection.Configure(options));
+  connection.socket_ = os::UniqueFd(fcntl(fd, F_DUPFD_CLOEXEC, 0));
+  if (!connection.socket_.valid()) return absl::ErrnoToStatus(errno, "cannot duplicate the socket");
+  connection.read_timeout_ = options.read_timeout;
   if (ldap_is_ldaps_url(options.url.c_str())) {
-    // No timeout of libldap 2.5 covers the handshake.
-    auto handshake = std::async(std::launch::async, ldap_install_tls, handle);
-    if (handshake.wait_for(std::chrono::microseconds(timeout)) != std::future_status::ready)
-      shutdown(fd, SHUT_RDWR);
-    JFS_RETURN_IF_ERROR(connection.Check(
-        "the TLS handshake has failed (a timeout, a port without TLS, or a certificate that is not "
-        "trusted for this host)",
-        handshake.get()));
+    JFS_RETURN_IF_ERROR(
+        connection.Await("the TLS handshake has failed (check the port, and that the certificate "
+                         "is trusted for this host)",
+                         timeout, [&] { return ldap_install_tls(handle); }));
   }
   std::string password = options.password;
   berval secret = {password.size(), password.data()};
-  JFS_RETURN_IF_ERROR(connection.Check(
-      "cannot bind", ldap_sasl_bind_s(handle, options.bind_user.c_str(), LDAP_SASL_SIMPLE, &secret,
-                                      nullptr, nullptr, nullptr)));
+  JFS_RETURN_IF_ERROR(connection.Await("cannot bind", options.read_timeout, [&] {
+    return ldap_sasl_bind_s(handle, options.bind_user.c_str(), LDAP_SASL_SIMPLE, &secret, nullptr,
+                            nullptr, nullptr);
+  }));
   return connection;
 }
 
@@ -73,11 +70,9 @@ absl::Status LdapConnection::Configure(const Options& options) {
   const int version = LDAP_VERSION3, aliases = LDAP_DEREF_ALWAYS, demand = LDAP_OPT_X_TLS_DEMAND,
             is_server = 0,
             seconds = static_cast<int>((options.search_timeout + kSecond - 1) / kSecond);
-  const timeval read = TimevalOf(options.read_timeout);
   CHECK(set(LDAP_OPT_PROTOCOL_VERSION, &version) && set(LDAP_OPT_REFERRALS, LDAP_OPT_OFF) &&
         set(LDAP_OPT_DEREF, &aliases) && set(LDAP_OPT_RESTART, LDAP_OPT_ON) &&
-        set(LDAP_OPT_TIMELIMIT, &seconds) &&
-        (options.read_timeout == 0 || set(LDAP_OPT_TIMEOUT, &read)));
+        set(LDAP_OPT_TIMELIMIT, &seconds));
   if (!ldap_is_ldaps_url(options.url.c_str())) return absl::OkStatus();
   // A connection's own TLS context inherits nothing from ldap.conf.
   char* configured = nullptr;
@@ -88,7 +83,18 @@ absl::Status LdapConnection::Configure(const Options& options) {
       set(LDAP_OPT_X_TLS_NEWCTX, &is_server)) {
     return absl::OkStatus();
   }
-  return absl::FailedPreconditionError(Concat("cannot load the CA certificates '", file, "'"));
+  return absl::UnavailableError(Concat("cannot load the CA certificates '", file, "'"));
+}
+
+absl::Status LdapConnection::Await(std::string_view what, Duration timeout,
+                                   absl::FunctionRef<int()> call) const {
+  std::future<int> code = std::async(std::launch::async, call);
+  if (timeout == 0 ||
+      code.wait_for(std::chrono::microseconds(timeout)) == std::future_status::ready)
+    return Check(what, code.get());
+  shutdown(socket_.get(), SHUT_RDWR);
+  code.wait();
+  return absl::UnavailableError(Concat(what, ": no answer within ", timeout / kMillisecond, " ms"));
 }
 
 absl::Status LdapConnection::Check(std::string_view what, int code) const {
@@ -96,7 +102,9 @@ absl::Status LdapConnection::Check(std::string_view what, int code) const {
   char* text = nullptr;
   if (handle_ != nullptr) ldap_get_option(handle_.get(), LDAP_OPT_DIAGNOSTIC_MESSAGE, &text);
   const std::string details = TakeLdapText(text).substr(0, 200);
-  return absl::UnavailableError(
+  const bool limited = code == LDAP_SIZELIMIT_EXCEEDED || code == LDAP_ADMINLIMIT_EXCEEDED;
+  return absl::Status(
+      limited ? absl::StatusCode::kFailedPrecondition : absl::StatusCode::kUnavailable,
       Concat(what, ": ", ldap_err2string(code), details.empty() ? "" : ": ", details));
 }
 
@@ -109,11 +117,11 @@ absl::StatusOr<std::vector<LdapConnection::Entry>> LdapConnection::Search(
   }
   names.push_back(nullptr);
   LDAPMessage* result = nullptr;
-  const int code =
-      ldap_search_ext_s(handle, base.c_str(), LDAP_SCOPE_SUBTREE, filter.c_str(), names.data(),
-                        /*attrsonly=*/0, nullptr, nullptr, nullptr, kMaxEntries, &result);
-  const absl::Cleanup free = [result] { ldap_msgfree(result); };
-  JFS_RETURN_IF_ERROR(Check(Concat("cannot search ", base), code));
+  const absl::Cleanup free = [&result] { ldap_msgfree(result); };
+  JFS_RETURN_IF_ERROR(Await(Concat("cannot search ", base), read_timeout_, [&] {
+    return ldap_search_ext_s(handle, base.c_str(), LDAP_SCOPE_SUBTREE, filter.c_str(), names.data(),
+                             /*attrsonly=*/0, nullptr, nullptr, nullptr, kMaxEntries, &result);
+  }));
   std::vector<Entry> entries;
   for (LDAPMessage* one = ldap_first_entry(handle, result); one != nullptr;
        one = ldap_next_entry(handle, one)) {

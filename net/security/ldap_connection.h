@@ -8,9 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
+#include "os/unique_fd.h"
 
 struct ldap;
 
@@ -35,17 +37,24 @@ class LdapConnection {
 
   static absl::StatusOr<LdapConnection> Open(const Options& options);
 
-  // Returns all matches in the subtree of `base`. A partial result is an error.
+  // Returns all matches in the subtree of `base`. A partial result is an error, and
+  // FailedPrecondition if it has exceeded a limit of the server. Referrals are skipped, because
+  // Active Directory has some in every result.
   absl::StatusOr<std::vector<Entry>> Search(const std::string& base, const std::string& filter,
                                             std::vector<std::string> attributes);
 
  private:
   LdapConnection() = default;
   absl::Status Configure(const Options& options);
+  // Runs a blocking call of libldap, and breaks the connection if it outlasts `timeout`. The
+  // timeouts of libldap 2.5 itself do not end every call.
+  absl::Status Await(std::string_view what, Duration timeout, absl::FunctionRef<int()> call) const;
   // Turns a result code of libldap into a status.
   absl::Status Check(std::string_view what, int code) const;
 
   std::shared_ptr<ldap> handle_;
+  os::UniqueFd socket_;  // a duplicate, because libldap closes its own after an error
+  Duration read_timeout_ = 0;
 };
 
 // Return whether a text has the syntax of a filter (RFC 4515) of up to 8 KiB, or of a DN (RFC

@@ -74,11 +74,11 @@ class GroupSearch {
   }
 
   // Adds the groups that match one of `alternatives`, and returns the DNs of the new ones.
-  absl::StatusOr<std::vector<std::string>> AddGroups(const std::string& alternatives) {
-    JFS_ASSIGN_OR_RETURN(
-        const std::vector<Entry> found,
-        Search(options_.group_base, Concat("(&", options_.group_filter, "(|", alternatives, "))"),
-               {options_.name_attribute}));
+  absl::StatusOr<std::vector<std::string>> AddGroups(const std::string& filter,
+                                                     const std::string& alternatives) {
+    JFS_ASSIGN_OR_RETURN(const std::vector<Entry> found,
+                         Search(options_.group_base, Concat("(&", filter, "(|", alternatives, "))"),
+                                {options_.name_attribute}));
     std::vector<std::string> added;
     for (const Entry& group : found) {
       JFS_ASSIGN_OR_RETURN(std::string name, ValueOf(group, options_.name_attribute));
@@ -86,14 +86,17 @@ class GroupSearch {
       if (dns_.insert(group.dn).second) added.push_back(group.dn);
     }
     if (dns_.size() > LdapConnection::kMaxEntries)
-      return absl::ResourceExhaustedError(Concat("over ", LdapConnection::kMaxEntries, " groups"));
+      return absl::FailedPreconditionError(Concat("over ", LdapConnection::kMaxEntries, " groups"));
     return added;
   }
 
   absl::Status AddPosixGroups(const Entry& user) {
     JFS_ASSIGN_OR_RETURN(const std::string uid, ValueOf(user, options_.uid_attribute));
     JFS_ASSIGN_OR_RETURN(const std::string gid, ValueOf(user, options_.gid_attribute));
-    return AddGroups(Equals(options_.gid_attribute, gid) + Equals(options_.member_attribute, uid))
+    const std::string filter = absl::StrReplaceAll(
+        options_.group_filter, {{"{0}", EscapeLdapValue(gid)}, {"{1}", EscapeLdapValue(uid)}});
+    return AddGroups(filter,
+                     Equals(options_.gid_attribute, gid) + Equals(options_.member_attribute, uid))
         .status();
   }
 
@@ -102,7 +105,11 @@ class GroupSearch {
     for (uint64_t level = 0; level <= options_.hierarchy_levels && !members.empty(); ++level) {
       std::string alternatives;
       for (const std::string& dn : members) alternatives += Equals(options_.member_attribute, dn);
-      JFS_ASSIGN_OR_RETURN(members, AddGroups(alternatives));
+      // Like Hadoop, it inserts the DN only into the first search.
+      const std::string filter =
+          level > 0 ? options_.group_filter
+                    : absl::StrReplaceAll(options_.group_filter, {{"{0}", EscapeLdapValue(user)}});
+      JFS_ASSIGN_OR_RETURN(members, AddGroups(filter, alternatives));
     }
     return absl::OkStatus();
   }
@@ -151,6 +158,8 @@ absl::StatusOr<FoundGroups> LdapGroups::Find(const std::string& user) {
       return groups;
     }
     errors += Concat(i == 0 ? "" : "; ", options_.urls[index], ": ", MessageOf(groups.status()));
+    // Its replicas would say the same, and one that is frozen would hold this thread each time.
+    if (absl::IsFailedPrecondition(groups.status())) break;
   }
   return absl::UnavailableError(errors);
 }

@@ -31,7 +31,8 @@ class LdapGroups {
     std::string bind_user, bind_password_file;  // both empty: anonymous
     std::string user_base, group_base;
     // "{0}" stands for the user's name. If the filters contain posixAccount and posixGroup, groups
-    // are found by the user's uid and gid attributes, and not by the DN.
+    // are found by the user's uid and gid attributes, and not by the DN. In the group filter, "{0}"
+    // stands for that DN, or "{0}" and "{1}" for the gid and the uid.
     std::string user_filter, group_filter;
     std::string member_attribute, name_attribute, uid_attribute, gid_attribute;
     std::string member_of_attribute;  // if not empty, it can save the search for groups
@@ -42,7 +43,8 @@ class LdapGroups {
   explicit LdapGroups(Options options) : options_(std::move(options)) {}
 
   // Returns no groups for a user whom the directory does not know. It blocks, and tries each server
-  // once, beginning with the last one that has answered. The error names them all.
+  // once, beginning with the last one that has answered. The error names them all. If a server's
+  // answer about this user is unusable, no other is tried.
   absl::StatusOr<FoundGroups> Find(const std::string& user);
 
  private:

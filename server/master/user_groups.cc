@@ -38,9 +38,12 @@ const CallerGroups* UserGroups::Find(const std::string& user) {
   if (known.permanent) return &known.groups;
   const Micros now = net::EventLoop::Now();
   const Duration age = now - known.at;
-  if (age > options_.stale || now - known.tried > options_.fresh) return nullptr;
+  const Duration fresh =
+      known.groups.groups.empty() ? options_.fresh_without_groups : options_.fresh;
+  if (age > options_.stale || now - known.tried > fresh) return nullptr;
   ages_.splice(ages_.end(), ages_, known.age);
-  if (age > options_.renew && !waiting_.contains(user) && MayAsk(user)) Ask(user, nullptr);
+  if (age > fresh / 100 * options_.renew_percent && !waiting_.contains(user) && MayAsk(user))
+    Ask(user, nullptr);
   return &known.groups;
 }
 
@@ -51,6 +54,7 @@ void UserGroups::Resolve(const std::string& user, std::function<void()> done) {
     it->second.done.push_back(std::move(done));
     return;
   }
+  ++failures_;
   FallBack(user);
   loop_->Post([alive = alive_, done = std::move(done)] {
     if (*alive) done();

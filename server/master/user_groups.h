@@ -31,10 +31,12 @@ class UserGroups : public CallerResolver {
     std::string superuser_group;
     std::map<std::string, std::vector<std::string>> static_groups;
     size_t max_users = 10'000;  // remembered; the least recently used one is forgotten first
-    // After this time, a call starts a lookup in the background, so that active users never wait.
-    Duration renew = 240 * kSecond;
-    // After this time, callers wait for a lookup, and get the old answer only if that fails.
-    Duration fresh = 300 * kSecond;
+    // After this time, callers wait for a lookup, and get the old answer only if that fails. Both
+    // are Hadoop's: a user without groups may just be missing from a directory that is being
+    // filled.
+    Duration fresh = 300 * kSecond, fresh_without_groups = 30 * kSecond;
+    // After this part of it, a call starts a lookup in the background, so active users never wait.
+    int renew_percent = 80;
     // After this time, an answer is no longer used.
     Duration stale = 3600 * kSecond;
     size_t threads = 4;
@@ -61,7 +63,7 @@ class UserGroups : public CallerResolver {
   void Refresh() override;
 
   size_t remembered() const { return users_.size(); }
-  // Counts failed lookups, and callers that have timed out.
+  // Counts failed lookups, and callers that got no new answer.
   uint64_t failures() const { return failures_; }
 
  private:

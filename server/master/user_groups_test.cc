@@ -50,6 +50,7 @@ class UserGroupsTest : public testing::Test {
           ++service->lookups;
           if (user == "slow") service->AwaitTheSlow();
           if (service->down) return absl::UnavailableError("no LDAP server answers");
+          if (user == "unknown") return security::FoundGroups{};
           if (user == "carol") return security::FoundGroups{{"staff", "supergroup"}};
           return security::FoundGroups{{user + "-group"}};
         });
@@ -121,7 +122,7 @@ TEST_F(UserGroupsTest, TheOneNotAskedForLongestIsForgotten) {
 
 TEST_F(UserGroupsTest, OldAnswersServeWhileTheyAreRenewed) {
   UserGroups::Options options;
-  options.renew = 0;
+  options.renew_percent = 0;
   auto groups = New(options);
   Learn(groups.get(), "a");
   const int before = service_->lookups;
@@ -147,6 +148,15 @@ TEST_F(UserGroupsTest, ExpiredAnswerServesOnlyIfTheLookupFails) {
     while (!served.has_value()) loop_->RunOnce(10 * kMillisecond);
     EXPECT_TRUE(*served) << hangs;
   }
+}
+
+TEST_F(UserGroupsTest, AnAnswerWithoutGroupsExpiresSooner) {
+  auto groups = New({.fresh_without_groups = 0});
+  Learn(groups.get(), "alice");
+  Learn(groups.get(), "unknown");
+  LetTheClockMove();
+  EXPECT_NE(groups->Find("alice"), nullptr);
+  EXPECT_EQ(groups->Find("unknown"), nullptr);
 }
 
 TEST_F(UserGroupsTest, RefreshForgetsWhatWasAskedFor) {
@@ -185,7 +195,7 @@ TEST_F(UserGroupsTest, StaleAnswersDoNotServe) {
 
 TEST_F(UserGroupsTest, NameServiceThatFailsTakesNobodysGroupsAway) {
   UserGroups::Options options;
-  options.renew = 0;
+  options.renew_percent = 0;
   options.retry = 0;
   auto groups = New(options);
   Learn(groups.get(), "carol");
