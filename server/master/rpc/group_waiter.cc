@@ -26,7 +26,9 @@ void GroupWaiter::Wait(const std::string& user, const std::string& address, size
 }
 
 rpc::IpcError GroupsUnknownError(const std::string& user) {
-  return rpc::RetriableError(Concat("The groups of user ", user, " are not known yet. Try again."));
+  return rpc::RetriableError(
+      Concat("The groups of user ", user,
+             " are not known yet. Try again. If this lasts, the master's log says why."));
 }
 
 }  // namespace jfs::master

@@ -46,6 +46,31 @@ TEST_F(GroupWaiterTest, CallsThatWaitForGroupsAreBounded) {
   EXPECT_EQ(results_[9].error->exception_class, "org.apache.hadoop.HadoopIllegalArgumentException");
 }
 
+TEST_F(GroupWaiterTest, AFollowerWithoutTheGroupsSendsClientsOn) {
+  node_.leads = false;
+  auto client = Client("slow");
+  client->Submit(kClientProtocol, "mkdirs", Mkdirs());
+  ASSERT_TRUE(Until(client.get(), [&] { return resolver_.waiting.size() == 1; }));
+  resolver_.waiting[0]();
+  EXPECT_TRUE(Until(client.get(), [&] { return client->failovers() > 0; }));
+}
+
+TEST_F(GroupWaiterTest, AWriterNeedsNoGroupsButLearnsNothingFromARefusal) {
+  auto client = Client("slow");
+  ::hadoop::hdfs::CompleteRequestProto complete;
+  complete.set_src("/f");
+  complete.set_clientname("c");
+  client->Submit(kClientProtocol, "complete", complete);
+  for (const ns::Reply& reply : {ns::Reply{.code = ns::Code::kLeaseFileClosed}, Done(1)}) {
+    ASSERT_TRUE(Until(client.get(), [&] { return resolver_.waiting.size() == 1; }));
+    std::exchange(resolver_.waiting, {})[0]();
+    ASSERT_EQ(node_.commands.size(), 1u);
+    node_.Reply({.call = std::exchange(node_.commands, {})[0].call, .reply = reply});
+  }
+  ASSERT_TRUE(Result(client.get()));
+  EXPECT_TRUE(results_[0].ok());
+}
+
 TEST_F(GroupWaiterTest, ReturningUsersAreNotLimitedLikeNewOnes) {
   HostPolicy hosts({.superuser_hosts = {}});
   GroupWaiter waiter(&resolver_, &hosts);

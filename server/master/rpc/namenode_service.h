@@ -45,6 +45,8 @@ class NameNodeService {
   using SubmitWithKey = std::function<void(ns::Command, const RpcCall&, NodeClient::Done)>;
   void set_submit_with_key(SubmitWithKey submit) { submit_with_key_ = std::move(submit); }
 
+  bool serving() const { return node_->serving(); }
+
   void Handle(RpcCall& call);
   // Plans the calls again whose plans were provisional. Call it once a second.
   void RetryHeldCalls();

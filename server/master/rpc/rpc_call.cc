@@ -54,7 +54,8 @@ Responder::Responder(Responder&& other) noexcept
       handle_(other.handle_),
       counts_(other.counts_),
       stats_(other.stats_),
-      hint_(std::move(other.hint_)) {}
+      hint_(std::move(other.hint_)),
+      mask_(std::move(other.mask_)) {}
 
 MethodStats& Responder::StatsOf(std::string_view method) {
   auto it = counts_->find(method);
@@ -85,6 +86,7 @@ void Responder::Respond(const protocol::Answer& answer, std::optional<ns::Positi
 
 void Responder::Refuse(rpc::IpcError error, std::optional<ns::Position> position) {
   CountError();
+  if (mask_ != nullptr) error = *mask_;
   AddHint(hint_, &error);
   TakeServer()->ReplyError(handle_, StateId(position), error);
 }

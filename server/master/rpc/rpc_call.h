@@ -47,6 +47,8 @@ class Responder {
   // Errors about rights end with the hint (HostPolicy::Verdict).
   void set_hint(std::string hint) { hint_ = std::move(hint); }
   const std::string& hint() const { return hint_; }
+  // Any refusal then gives this error instead of its own.
+  void set_mask(rpc::IpcError error) { mask_ = std::make_unique<rpc::IpcError>(std::move(error)); }
 
   // Each of these answers the call. `position` is the log position that the answer reflects.
   void Succeed(std::string_view response = "", std::optional<ns::Position> position = {});
@@ -72,6 +74,7 @@ class Responder {
   MethodCounts* counts_;
   MethodStats* stats_ = nullptr;
   std::string hint_;
+  std::unique_ptr<rpc::IpcError> mask_;
 };
 
 // A call with its context. A handler answers it or takes its responder, and may move from the rest.

@@ -1,5 +1,7 @@
 #include "server/master/rpc/rpc_router.h"
 
+#include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "core/base/check.h"
@@ -32,6 +34,22 @@ std::string MakeRetryId(const rpc::RouterClient& client, const rpc::IncomingCall
   return Sha256(Concat(client.client_id, in.listener, " ", in.user, " ", in.call.method, " ",
                        in.call.request))
       .substr(0, client.client_id.size());
+}
+
+// Returns whether a writer needs this call to finish its file. Such a call checks no permissions,
+// but only the lease. As in HDFS, an outage of the directory must not cost a writer its file.
+bool IsWritersCall(const rpc::IpcCall& call) {
+  constexpr std::string_view kMethods[] = {"renewLease",
+                                           "addBlock",
+                                           "abandonBlock",
+                                           "fsync",
+                                           "complete",
+                                           "updatePipeline",
+                                           "updateBlockForPipeline",
+                                           "getAdditionalDatanode",
+                                           "getServerDefaults",
+                                           "getDataEncryptionKey"};
+  return call.protocol == rpc::kClientProtocol && std::ranges::contains(kMethods, call.method);
 }
 
 }  // namespace
@@ -78,8 +96,22 @@ void RpcRouter::Accept(const rpc::IncomingCall& in, rpc::ReplySink* sink) {
                 [this, call = std::move(call),
                  gateway = std::move(gateway)](const CallerGroups* groups) mutable {
                   if (groups != nullptr) return Route(call, *groups, gateway);
-                  call.responder.Refuse(GroupsUnknownError(call.caller.user));
+                  RouteWithoutGroups(call, gateway);
                 });
+}
+
+void RpcRouter::RouteWithoutGroups(RpcCall& call, const std::string& gateway) {
+  rpc::IpcError error = GroupsUnknownError(call.caller.user);
+  if (!services_.namenode->serving()) {
+    // Clients repeat a retriable call at the same master, but the leader may know the groups.
+    rpc::IpcError standby = protocol::StandbyError(protocol::Category::kRead);
+    standby.message += " Reason: " + error.message;
+    return call.responder.Refuse(std::move(standby));
+  }
+  if (!IsWritersCall(call.ipc)) return call.responder.Refuse(std::move(error));
+  // A refusal could be wrong, or name a path that the caller may not see.
+  call.responder.set_mask(std::move(error));
+  Route(call, CallerGroups(), gateway);
 }
 
 void RpcRouter::Route(RpcCall& call, const CallerGroups& groups, const std::string& gateway) {

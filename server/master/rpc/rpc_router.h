@@ -54,6 +54,7 @@ class RpcRouter : public rpc::CallHandler {
 
  private:
   void Route(RpcCall& call, const CallerGroups& groups, const std::string& gateway);
+  void RouteWithoutGroups(RpcCall& call, const std::string& gateway);
   bool MayHold(const rpc::IpcCall& call) const;
   void Dispatch(RpcCall& call);
   void RouteJindo(RpcCall& call);
