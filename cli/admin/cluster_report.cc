@@ -378,6 +378,10 @@ std::string WhyNotReady(const ReportFacts& facts) {
            "or "
            "restart without namespace.mirror.wait";
   }
+  if (FieldOfLeader(facts, "awaits_policies") == "1") {
+    return "only superusers are served until Ranger's policies are current. See nameraft policy "
+           "status";
+  }
   if (FieldOfLeader(facts, "disk_low") == "1") {
     return "the leader refuses changes, because its disk is nearly full";
   }

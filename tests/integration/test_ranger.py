@@ -216,6 +216,7 @@ def test_revoked_rights_do_not_come_back(check, nameraft, home, work, port):
         nameraft("recover", "--from", *origin).must()
         nameraft("local", "start").must()
         check.prints(f"after a recovery from {origin[0]}", WAITING, site.fs("bob", "-cat", "/data/secret/file"))
+        check.prints("the status", "Ready: no, only superusers are served", nameraft("status"))
         check.prints("the way out", "nameraft policy accept", nameraft("policy", "status"))
         publish(2, NOT_BOB)
         enforces(site, 2)

@@ -1,6 +1,8 @@
 #include "server/master/rpc/admin_service.h"
 
+#include <algorithm>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <variant>
 #include <vector>
@@ -19,6 +21,7 @@
 #include "server/master/admin/mirrored_rows.h"
 #include "server/master/config/master_set.h"
 #include "server/master/protocol/shortest_pipeline.h"
+#include "server/master/rpc/policy_service.h"
 
 namespace jfs::master {
 namespace {
@@ -188,6 +191,9 @@ void AdminService::MetaStatus(RpcCall& call) {
   ::jfs::jindo::MetaStatusResponseProto out;
   describe_masters_(&out);
   const size_t least = protocol::ShortestPipeline(*facts_);
+  const auto awaits_policies = [this](size_t listener) {
+    return AwaitsPolicies(*config_, *node_, listener);
+  };
   for (auto& master : *out.mutable_masters()) {
     if (master.node() != out.answeredby()) continue;
     const auto add = [&master](const char* name, size_t value) {
@@ -198,6 +204,10 @@ void AdminService::MetaStatus(RpcCall& call) {
     if (least > 1) add("min_replication", least);
     if (node_->state() != nullptr && node_->state()->migration().active()) add("migrating", 1);
     if (UpgradeStateOf(*node_) == UpgradeState::kOpen) add("upgrading", 1);
+    if (node_->serving() &&
+        std::ranges::any_of(std::views::iota(size_t{0}, config_->namespaces.size()),
+                            awaits_policies))
+      add("awaits_policies", 1);
   }
   call.responder.Succeed(out.SerializeAsString());
 }

@@ -12,6 +12,13 @@
 
 namespace jfs::master {
 
+bool AwaitsPolicies(const Config& config, const NodeClient& node, uint32_t listener) {
+  using State = ns::PolicyStatus::State;
+  const State state = node.state()->policies(node.NamespaceOf(listener)).state;
+  return state == State::kWaiting ||
+         (state == State::kOff && config.namespaces[listener].ranger.has_value());
+}
+
 void PolicyService::Handle(RpcCall& call) {
   if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
   if (call.ipc.method == "policyStatus") return Describe(call);
@@ -21,7 +28,7 @@ void PolicyService::Handle(RpcCall& call) {
 void PolicyService::Describe(RpcCall& call) const {
   using Response = ::jfs::jindo::PolicyStatusResponseProto;
   const ns::PolicyStatus status = node_->state()->policies(node_->NamespaceOf(call.listener));
-  const bool awaited = status.state == ns::PolicyStatus::State::kOff && IsConfigured(call.listener);
+  const bool awaited = AwaitsPolicies(*config_, *node_, call.listener);
   Response out;
   out.set_state(awaited ? Response::WAITING : static_cast<Response::State>(status.state));
   out.set_generation(status.generation);

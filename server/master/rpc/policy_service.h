@@ -11,6 +11,10 @@
 
 namespace jfs::master {
 
+// Returns whether the namespace of a client port serves only superusers, for want of current
+// policies. REQUIRES: the node serves.
+bool AwaitsPolicies(const Config& config, const NodeClient& node, uint32_t listener);
+
 // Serves `nameraft policy`, for superusers. Lives on the loop's thread.
 class PolicyService {
  public:
