@@ -40,6 +40,8 @@ struct Config {
   ns::SetLimits limits;                            // replicated while this master leads
   // What must be equal on all masters (settings_agreement.h), besides `mirror`.
   ns::Settings settings;
+  // The file names no group mapping, so this master must not serve a cluster that uses LDAP.
+  bool refuses_ldap = false;
   std::map<std::string, std::string> ports;  // names of namespaces, by the settings of their ports
   size_t directory_cache_size = ns::Namespace::kDefaultCacheSize;
   // The caller of the leader's own commands. The roots of the namespaces belong to this user and

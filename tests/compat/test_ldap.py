@@ -6,6 +6,7 @@
 import contextlib
 import os
 import signal
+import subprocess
 
 import pytest
 from harness import SUPERUSER, free_port, java, run, spawn, wait_for
@@ -87,6 +88,8 @@ def test_the_same_groups_as_hadoop(check, cluster, directory):
             ("one more level", {"search.group.hierarchy.levels": 1, "groupbase": "ou=groups,dc=test"}, "R&D, Berlin|employees|staff"),
             ("a cycle", {"search.group.hierarchy.levels": 9}, "R&D, Berlin|all|employees|ring|staff"),
             ("memberOf", {"search.attr.memberof": "seeAlso", "search.filter.group": "(cn=none)"}, "R&D, Berlin|staff"),
+            ("the DN in the filter", {"search.filter.group": "(&(objectClass=groupOfNames)(member={0}))"}, "R&D, Berlin|staff"),
+            ("POSIX, the uid in the filter", {**posix, "search.filter.group": "(&(objectClass=posixGroup)(memberUid={1}))"}, "posix-102"),
             ("POSIX, by number", posix, "posix-100|posix-102"),
             ("POSIX, by name", {**posix, "posix.attr.uid.name": "uid"}, "posix-100")]:
         restart(cluster, *(settings := directory.settings(changes)))
@@ -136,3 +139,24 @@ def test_a_failure_is_never_a_shorter_list(check, cluster, directory, work):
         os.kill(frozen.process.pid, signal.SIGSTOP)
         restart(cluster, *directory.settings({"url": f"{frozen.url},{frozen.tls_url},{directory.url}", "connection.timeout.ms": 1000, "read.timeout.ms": 1000}))
         wait_for("the third server", lambda: "Permission denied" in can_read(cluster, "alice").text, 60)
+
+
+def test_an_outage_and_a_master_without_the_keys(check, cluster, directory):
+    cluster.start(*directory.settings({}), masters=1, data_servers=1, groups=None)
+    cluster.fs("-chmod", 777, "/").must()
+    with spawn(*cluster.fs_command("--user", "alice", "-appendToFile", "-", "/open"), stdin=subprocess.PIPE) as writer:
+        wait_for("the file", lambda: cluster.fs("-ls", "/open").ok)
+        os.kill(directory.process.pid, signal.SIGSTOP)
+        cluster("restart")
+        for user in "bob", "loner", "busy", "nobody":  # one for each thread
+            can_read(cluster, user)
+        check.succeeds("the masters' user", cluster.fs("-ls", "/"))
+        writer.communicate(b"written without groups", timeout=120)
+    check.prints("an open file can be finished", "written without groups", cluster.fs("-cat", "/open"))
+
+    cluster("stop")
+    cluster.remove(KEY)
+    check.prints("a file without the keys", "the cluster takes its groups from LDAP", run(cluster.bin / "namespaced", "--conf", cluster.conf))
+    cluster.append("master-*", f"{KEY}=ShellBasedUnixGroupsMapping")
+    cluster("start")
+    check.succeeds("the system's groups on request", cluster.fs("--user", "alice", "-ls", "/"))

@@ -9,6 +9,7 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
+#include "core/node/raft/settings_agreement.h"
 #include "core/node/startup/startup.h"
 #include "core/ns/tables/index_builder.h"
 
@@ -53,7 +54,7 @@ void Applier::SkipTo(const AppliedRow& row) {
 }
 
 absl::Status Applier::CheckConfig(Output* out) {
-  JFS_RETURN_IF_ERROR(CheckMirror());
+  JFS_RETURN_IF_ERROR(CheckAgainstState());
   WarnOfFormerNames(out);
   if (config_.mirror.upload && namespace_->mirror().record.state == ns::MirrorState::kOff) {
     out->events.push_back(
@@ -67,8 +68,15 @@ absl::Status Applier::CheckConfig(Output* out) {
   return absl::OkStatus();
 }
 
-absl::Status Applier::CheckMirror() const {
-  return caught_up() ? CheckMirrorConfig(*namespace_, config_.mirror) : absl::OkStatus();
+absl::Status Applier::CheckAgainstState() const {
+  if (!caught_up()) return absl::OkStatus();
+  if (config_.refuses_ldap && namespace_->setting(kLdapSetting) != 0) {
+    return absl::FailedPreconditionError(
+        "the cluster takes its groups from LDAP, and the system's groups could widen access. "
+        "Configure LDAP, or set hadoop.security.group.mapping=ShellBasedUnixGroupsMapping to "
+        "accept that");
+  }
+  return CheckMirrorConfig(*namespace_, config_.mirror);
 }
 
 // Only a warning, because the former name of a namespace still leads to its files.
@@ -134,7 +142,7 @@ absl::Status Applier::ApplyCommitted(absl::FunctionRef<const raft::Entry*(raft::
   }
   // The entries may have renamed a namespace or decided about the mirror.
   WarnOfFormerNames(out);
-  JFS_RETURN_IF_ERROR(CheckMirror());
+  JFS_RETURN_IF_ERROR(CheckAgainstState());
   for (auto& [at, replies, ownerships] : results)
     calls->OnApplied(at, std::move(replies), out, std::move(ownerships));
   return absl::OkStatus();

@@ -65,7 +65,7 @@ class Applier {
   // An old state may predate a decision about the mirror or the renaming of a namespace, so the
   // checks wait until everything that was in the log at the start is applied.
   bool caught_up() const { return applied_.index >= log_end_at_start_; }
-  absl::Status CheckMirror() const;
+  absl::Status CheckAgainstState() const;
   void WarnOfFormerNames(Output* out);
 
   const Config& config_;

@@ -67,7 +67,7 @@ ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
           std::ranges::max_element(values, {}, [](const auto& one) { return one.second; });
       next[name] =
           values.size() > 1 && present.contains(name) ? present.at(name) : commonest->first;
-    } else if (name == ns::kSecuredSetting && complete) {
+    } else if ((name == ns::kSecuredSetting || name == kLdapSetting) && complete) {
       next[name] =
           values.size() > 1 && present.contains(name) ? present.at(name) : values.begin()->first;
     }

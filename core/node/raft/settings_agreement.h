@@ -14,6 +14,9 @@ namespace jfs::node {
 // Begins the name of a setting whose value is the id of the namespace behind a client port.
 inline constexpr char kPortSetting[] = "the namespace at ";
 
+// 1 if groups come from LDAP, or 0.
+inline constexpr char kLdapSetting[] = "hadoop.security.group.mapping";
+
 // Returns whether a higher value of this setting keeps data for longer.
 bool IsProtectiveDuration(const std::string& name);
 
@@ -21,7 +24,7 @@ bool IsProtectiveDuration(const std::string& name);
 // decides what holds:
 //
 //   - Of settings that protect data, the highest. It falls only when all voters have reported.
-//   - The namespace behind a port, and whether Kerberos is required, change only when all agree.
+//   - The namespace behind a port, and the use of Kerberos and LDAP, change only when all agree.
 //   - Other settings are only compared. Their values are hashes.
 //   - Inherited settings hold until the files have once been as safe. The masters of a recovery or
 //     a restore often have files that were written in a hurry.

@@ -60,11 +60,12 @@ TEST_F(SettingsAgreementTest, AWrongFileLeavesInheritedPortsAlone) {
   EXPECT_EQ(agreement_.Decide(inherited, {NodeId(1)}, /*author=*/2, now_), inherited);
 }
 
-TEST_F(SettingsAgreementTest, KerberosCanBeTurnedOnOneMasterAtATime) {
-  const std::string name = ns::kSecuredSetting;
-  EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 0}).at(name), 0u);
-  EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 1}).at(name), 1u);
-  EXPECT_EQ(Decide(name, {{name, 1}}, {0, 0, 1}).at(name), 1u);
+TEST_F(SettingsAgreementTest, KerberosAndLdapCanBeTurnedOnOneMasterAtATime) {
+  for (const std::string name : {ns::kSecuredSetting, kLdapSetting}) {
+    EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 0}).at(name), 0u);
+    EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 1}).at(name), 1u);
+    EXPECT_EQ(Decide(name, {{name, 1}}, {0, 0, 1}).at(name), 1u);
+  }
 }
 
 TEST_F(SettingsAgreementTest, AMasterThatWaitsForTheMirrorLeads) {

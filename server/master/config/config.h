@@ -113,6 +113,7 @@ struct Config {
   MirrorConfig mirror;
   AuditConfig audit;
   SecurityConfig security;
+  bool refuses_ldap = false;      // as in node::Config
   ns::Settings cluster_settings;  // see node::Config::settings
 
   // Returns the address under which people know this master: its peer address, or the client

@@ -2,6 +2,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/hash.h"
+#include "core/node/raft/settings_agreement.h"
 #include "server/master/config/config.h"
 
 namespace jfs::master {
@@ -11,6 +12,7 @@ ns::Settings ListClusterSettings(const daemon::ConfigReader& reader, const Confi
                            {"whether there is a mirror", config.mirror.upload ? 1 : 0},
                            {ns::kWaitSetting, config.mirror.wait ? 1 : 0},
                            {ns::kSecuredSetting, config.security.kerberos.has_value() ? 1 : 0},
+                           {node::kLdapSetting, config.ldap.has_value() ? 1 : 0},
                            {ns::kTrashSetting, config.trash_interval_minutes},
                            {ns::kGoneSetting, config.block_manager.recovery.gone / kMillisecond}};
   if (config.mirror.upload && !config.mirror.bucket.has_value())

@@ -134,7 +134,8 @@ void MistypeSettings(Installation* in) {
   const ns::Settings right = {{ns::kGcDelaySetting, 1'000},
                               {ns::kGoneSetting, FaultPeriods::kGoneTimeout / kMillisecond},
                               {ns::kTrashSetting, 60'000},
-                              {ns::kSecuredSetting, 1}};
+                              {ns::kSecuredSetting, 1},
+                              {node::kLdapSetting, 1}};
   const auto in_force = [&] {
     const ns::Namespace& state = in->cluster->state();
     return std::ranges::all_of(
@@ -154,9 +155,10 @@ void MistypeSettings(Installation* in) {
     if (!in_force()) Violate("procedure", "one master's file weakens a setting of the cluster");
   }
   if (in->setup.second_volume) SwapPorts(in, &master);
-  if (in->Slips(" and turn Kerberos off")) {
+  if (in->Slips(" and turn Kerberos or LDAP off")) {
     in->cluster->AwaitRepaired();
-    wrong.mirror.load_limits.refuses_secured = true;
+    (master.id().value % 2 == 0 ? wrong.refuses_ldap : wrong.mirror.load_limits.refuses_secured) =
+        true;
     in->cluster->ExpectRefusal(master.id(), wrong);
   }
   in->cluster->SetSettings(right, ports);
