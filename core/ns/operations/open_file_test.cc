@@ -93,6 +93,11 @@ TEST_F(OpenFileTest, AppendToAFullOrEmptyFileHasNoBlock) {
   EXPECT_EQ(LocationsOf(world_, "/full").blocks.size(), 2u);
   EXPECT_EQ(Outcome(world_.Run(AbandonBlock{next, "/full", "w"})), "");
   EXPECT_EQ(Outcome(world_.Run(AbandonBlock{next, "/full", "w"})), "") << "again does nothing";
+  const auto file_of = [&](const Block& block) {
+    return std::get<BlockState>(world_.Ask(FindBlock{0, block.id}).value).file_id;
+  };
+  EXPECT_EQ(file_of(next), 0u) << "as after a restart";
+  EXPECT_EQ(file_of(LocationsOf(world_, "/full").blocks.at(0)), StatusOf(world_, "/full").id);
   EXPECT_EQ(Outcome(world_.Run(Complete{"/full", "w"})), "true");
   EXPECT_EQ(StatusOf(world_, "/full").length, kBlockSize);
 }

@@ -107,7 +107,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ab
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
   if (!last || last->block.id != op.block.id) return Reply{};
   FileHistory history(tx, file);
+  JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> previous, BlockFromEnd(tx, file, 2));
   DropLastBlock(tx, &history, &file, last->block, last->row_hash);
+  tx->state().open_files.SetLastBlock(file.id, previous ? previous->block.id : 0);
   // If the block was waiting for recovery, that ends with it.
   file.open_block_bytes.reset();
   file.SetWriter("");

@@ -140,7 +140,7 @@ absl::Status LoadOpenBlocks(const kv::View& view, State* state) {
     if (!entry) continue;  // fsck reports it
     state->open_files.NoteEntry(id, entry->record.file);
     JFS_ASSIGN_OR_RETURN(const BlockId block, ReadLastBlockId(view, entry->record.file));
-    if (block != 0) state->open_files.SetLastBlock(id, block);
+    state->open_files.SetLastBlock(id, block);
   }
   return absl::OkStatus();
 }
@@ -232,6 +232,7 @@ void OpenFiles::NoteEntry(InodeId id, const FileRecord& file) {
 
 void OpenFiles::SetLastBlock(InodeId id, BlockId block) {
   ForgetLastBlock(id);
+  if (block == 0) return;
   last_blocks_[id] = block;
   by_block_[block] = id;
 }
