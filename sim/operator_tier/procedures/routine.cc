@@ -24,7 +24,8 @@ void Wait(Installation* in) {
   if (rate > most_per_second && time > Runbook::kRetention && in->kind != MirrorKind::kJournal)
     Violate("cost", Concat("an idle cluster sends its mirror ", rate, " requests a second"));
   const uint64_t writes = in->book.store().writes() - written;
-  if (writes > 10 + time / (8 * kSecond) &&
+  // Markers, write probes and searches for orphans add up to about one every three seconds.
+  if (writes > 10 + time / (6 * kSecond) &&
       in->cluster->state().position().packed < position.packed + 5 && !in->faults.Excuses(began))
     Violate("cost",
             Concat("an idle cluster writes ", writes, " objects in ", time / 2 / kSecond, " s"));

@@ -54,6 +54,23 @@ void AwaitRejoin(Installation* in, DataServer* server, Micros emptied) {
   });
 }
 
+// A master that restarts with a client's call in its log cannot tell that it has no files, so it
+// does not yield. The prepared master then asks for empty directories.
+void AwaitYielded(Installation* in, Deployment* masters) {
+  in->faults.Await("the recovered cluster", [&] {
+    for (const Process* const prepared : masters->members()) {
+      if (!prepared->running() || prepared->status().raft.rival == NodeId{}) continue;
+      Process& rival = *masters->masters()[prepared->status().raft.rival.value - 1];
+      if (!rival.running() || rival.status().unused ||
+          rival.status().raft.applied == rival.status().raft.last_index)
+        continue;
+      masters->Crash(rival.id(), node::NodeStatus::kYieldPause);
+      rival.LoseDisks(DisksLost::kBoth);
+    }
+    return masters->leader() != nullptr;
+  });
+}
+
 }  // namespace
 
 void Restore(Installation* in) {
@@ -115,7 +132,7 @@ void RecoverRunningMasters(Installation* in) {
   Sleep(in->dice.Between(0, 20 * kSecond));
   masters->Configure(in->mirror->config, &in->mirror->service);
   recover();
-  in->faults.Await("the recovered cluster", [&] { return masters->leader() != nullptr; });
+  AwaitYielded(in, masters);
   if (fresh != nullptr) AwaitRejoin(in, fresh, emptied);
   in->PromotePrepared(masters);
   masters->set_may_yield(false);
