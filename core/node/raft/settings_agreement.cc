@@ -68,8 +68,9 @@ ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
       next[name] =
           values.size() > 1 && present.contains(name) ? present.at(name) : commonest->first;
     } else if ((name == ns::kSecuredSetting || name == kLdapSetting) && complete) {
-      next[name] =
-          values.size() > 1 && present.contains(name) ? present.at(name) : values.begin()->first;
+      // Masters of release 0.5.0 do not report LDAP.
+      const bool agreed = values.begin()->second == voters.size();
+      next[name] = agreed ? values.begin()->first : present.contains(name) ? present.at(name) : 0;
     }
   }
   const bool inherited =

@@ -68,6 +68,12 @@ TEST_F(SettingsAgreementTest, KerberosAndLdapCanBeTurnedOnOneMasterAtATime) {
   }
 }
 
+TEST_F(SettingsAgreementTest, AMasterThatDoesNotKnowASettingHasNotAgreed) {
+  agreement_.Hear(NodeId(1), {{kLdapSetting, 1}}, now_);
+  agreement_.Hear(NodeId(2), {}, now_);
+  EXPECT_EQ(agreement_.Decide({}, {NodeId(1), NodeId(2)}, /*author=*/1, now_).at(kLdapSetting), 0u);
+}
+
 TEST_F(SettingsAgreementTest, AMasterThatWaitsForTheMirrorLeads) {
   const ns::Settings next = Decide(ns::kWaitSetting, {}, {0, 1, 0});
   EXPECT_FALSE(agreement_.MayLead(NodeId(1), next, now_));
