@@ -100,6 +100,11 @@ std::optional<rpc::IpcError> AccessPolicy::Check(const Call& call) const {
   return services_.empty() ? std::nullopt : CheckService(call);
 }
 
+bool AccessPolicy::BlocksGroups() const {
+  return std::ranges::any_of(services_,
+                             [](const auto& one) { return !one.second.blocked.groups.empty(); });
+}
+
 bool AccessPolicy::IsRouter(const std::string& user, const rpc::AuthContext* auth,
                             const std::string& address) const {
   // The proxy user in a token is not the one who calls.

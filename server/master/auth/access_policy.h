@@ -66,6 +66,9 @@ class AccessPolicy {
   // the client should try again.
   std::optional<rpc::IpcError> Check(const Call& call) const;
 
+  // Returns whether a service is closed to some group. Check then needs all groups of a user.
+  bool BlocksGroups() const;
+
   // Returns whether a connection comes from a Router, which is trusted with its caller contexts.
   bool IsRouter(const std::string& user, const rpc::AuthContext* auth,
                 const std::string& address) const;

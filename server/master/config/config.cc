@@ -452,7 +452,7 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_ASSIGN_OR_RETURN(out.audit, ReadAuditConfig(reader, out.meta_dir));
   JFS_RETURN_IF_ERROR(ReadStaticGroups(reader, &out));
   JFS_ASSIGN_OR_RETURN(out.ldap, ReadLdapConfig(reader));
-  out.refuses_ldap = !reader.Has("hadoop.security.group.mapping");
+  out.refuses_ldap = reader.Text("hadoop.security.group.mapping").empty();
   JFS_ASSIGN_OR_RETURN(out.security,
                        ReadSecurityConfig(reader, hosts, out.backend != Backend::kOts));
   JFS_RETURN_IF_ERROR(

@@ -55,20 +55,61 @@ TEST_F(GroupWaiterTest, AFollowerWithoutTheGroupsSendsClientsOn) {
   EXPECT_TRUE(Until(client.get(), [&] { return client->failovers() > 0; }));
 }
 
-TEST_F(GroupWaiterTest, AWriterNeedsNoGroupsButLearnsNothingFromARefusal) {
-  auto client = Client("slow");
-  ::hadoop::hdfs::CompleteRequestProto complete;
-  complete.set_src("/f");
-  complete.set_clientname("c");
-  client->Submit(kClientProtocol, "complete", complete);
-  for (const ns::Reply& reply : {ns::Reply{.code = ns::Code::kLeaseFileClosed}, Done(1)}) {
-    ASSERT_TRUE(Until(client.get(), [&] { return resolver_.waiting.size() == 1; }));
+class WithoutGroupsTest : public RpcTest {
+ protected:
+  // Makes a call whose lookup of groups fails.
+  void Send(std::string_view method, const google::protobuf::MessageLite& request) {
+    client_ = Client("slow");
+    client_->Submit(kClientProtocol, method, request);
+    ASSERT_TRUE(Until(client_.get(), [&] { return resolver_.waiting.size() == 1; }));
     std::exchange(resolver_.waiting, {})[0]();
-    ASSERT_EQ(node_.commands.size(), 1u);
-    node_.Reply({.call = std::exchange(node_.commands, {})[0].call, .reply = reply});
   }
-  ASSERT_TRUE(Result(client.get()));
-  EXPECT_TRUE(results_[0].ok());
+  // Returns whether it is answered, and not made again.
+  bool IsServed() {
+    Until(client_.get(), [&] { return !results_.empty() || !resolver_.waiting.empty(); });
+    resolver_.waiting.clear();
+    return !std::exchange(results_, {}).empty();
+  }
+  void Complete(const std::string& path, const std::string& holder) {
+    ::hadoop::hdfs::CompleteRequestProto request;
+    request.set_src(path);
+    request.set_clientname(holder);
+    request.set_fileid(std::get<ns::FileStatus>(node_.world.Ask(ns::GetFileInfo{path}).value).id);
+    Send("complete", request);
+  }
+  void Answer(const ns::Reply& reply) {
+    node_.Reply({.call = std::exchange(node_.commands, {}).at(0).call, .reply = reply});
+  }
+
+  std::unique_ptr<IpcClient> client_;
+};
+
+TEST_F(WithoutGroupsTest, OnlyTheHolderOfALeaseIsServedAndLearnsNothingFromARefusal) {
+  node_.world.Make("/closed");
+  node_.world.Run(ns::Create{
+      .path = "/open", .client_name = "writer", .replication = 1, .block_size = 1 << 20});
+  for (const auto& [path, holder] : {std::pair{"/closed", "writer"}, {"/open", "other"}}) {
+    Complete(path, holder);
+    ASSERT_TRUE(node_.commands.empty()) << path;
+    EXPECT_FALSE(IsServed());
+  }
+  Complete("/open", "writer");
+  Answer({.code = ns::Code::kLeaseFileClosed});
+  EXPECT_FALSE(IsServed());
+  Complete("/open", "writer");
+  Answer(Done(1));
+  EXPECT_TRUE(IsServed());
+}
+
+TEST_F(WithoutGroupsTest, NoCallPassesAListOfBlockedGroups) {
+  const ::hadoop::hdfs::GetServerDefaultsRequestProto request;
+  Send("getServerDefaults", request);
+  EXPECT_TRUE(IsServed());
+  AccessPolicy::Options options;
+  options.services["client.protocol"].blocked = MakeUserList("", "guests");
+  services_.authorizer.set_policy(options);
+  Send("getServerDefaults", request);
+  EXPECT_FALSE(IsServed());
 }
 
 TEST_F(GroupWaiterTest, ReturningUsersAreNotLimitedLikeNewOnes) {

@@ -77,6 +77,22 @@ void BindLeasesToUser(const std::string& user, protocol::Plan* plan) {
   }
 }
 
+// Returns whether a writer's call names a file without holding its lease.
+bool NamesForeignFile(const ns::Namespace* state, const protocol::Plan& plan) {
+  const auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
+  return mutation != nullptr &&
+         std::visit(
+             [state](const auto& operation) {
+               if constexpr (requires { operation.file_id, operation.client_name; }) {
+                 const auto lease =
+                     state != nullptr ? state->LeaseOf(operation.file_id) : std::nullopt;
+                 return !lease.has_value() || lease->holder != operation.client_name;
+               }
+               return false;
+             },
+             mutation->operation);
+}
+
 std::optional<rpc::IpcError> CheckFinalization(const blocks::BlockManager& manager,
                                                const NodeClient& node) {
   const absl::Status checked = manager.CheckVersions();
@@ -171,6 +187,9 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan&& plan) {
   if (plan.ns == 0) plan.ns = node_->NamespaceOf(call.listener);
 
   if (call.auth != nullptr && call.auth->proved()) BindLeasesToUser(call.caller.user, &plan);
+  // Without the caller's groups no path can be checked, and `complete` would reveal closed files.
+  if (call.responder.masked() && NamesForeignFile(node_->state(), plan))
+    return call.responder.Refuse(GroupsUnknownError(call.caller.user));
   const ns::Position seen = FindSeen(call, plan);
   Responder& responder = call.responder;
   // This moves the plan, so take from its action first.

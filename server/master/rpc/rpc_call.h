@@ -49,6 +49,7 @@ class Responder {
   const std::string& hint() const { return hint_; }
   // Any refusal then gives this error instead of its own.
   void set_mask(rpc::IpcError error) { mask_ = std::make_unique<rpc::IpcError>(std::move(error)); }
+  bool masked() const { return mask_ != nullptr; }
 
   // Each of these answers the call. `position` is the log position that the answer reflects.
   void Succeed(std::string_view response = "", std::optional<ns::Position> position = {});

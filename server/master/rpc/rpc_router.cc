@@ -36,20 +36,16 @@ std::string MakeRetryId(const rpc::RouterClient& client, const rpc::IncomingCall
       .substr(0, client.client_id.size());
 }
 
-// Returns whether a writer needs this call to finish its file. Such a call checks no permissions,
-// but only the lease. As in HDFS, an outage of the directory must not cost a writer its file.
-bool IsWritersCall(const rpc::IpcCall& call) {
-  constexpr std::string_view kMethods[] = {"renewLease",
-                                           "addBlock",
-                                           "abandonBlock",
-                                           "fsync",
-                                           "complete",
-                                           "updatePipeline",
-                                           "updateBlockForPipeline",
-                                           "getAdditionalDatanode",
-                                           "getServerDefaults",
-                                           "getDataEncryptionKey"};
-  return call.protocol == rpc::kClientProtocol && std::ranges::contains(kMethods, call.method);
+// Returns whether a writer needs this call to finish its file, and groups have no say in it. As in
+// HDFS, an outage of the directory must not cost a writer its file.
+bool NeedsNoGroups(const rpc::IpcCall& call, const AccessPolicy& policy) {
+  constexpr std::string_view kOfLeaseHolders[] = {
+      "renewLease", "addBlock",       "abandonBlock",           "fsync",
+      "complete",   "updatePipeline", "updateBlockForPipeline", "getAdditionalDatanode"};
+  if (call.protocol != rpc::kClientProtocol) return false;
+  if (call.method == "getServerDefaults" || call.method == "getDataEncryptionKey")
+    return !policy.BlocksGroups();
+  return std::ranges::contains(kOfLeaseHolders, call.method);
 }
 
 }  // namespace
@@ -108,7 +104,8 @@ void RpcRouter::RouteWithoutGroups(RpcCall& call, const std::string& gateway) {
     standby.message += " Reason: " + error.message;
     return call.responder.Refuse(std::move(standby));
   }
-  if (!IsWritersCall(call.ipc)) return call.responder.Refuse(std::move(error));
+  if (!NeedsNoGroups(call.ipc, authorizer_->policy()))
+    return call.responder.Refuse(std::move(error));
   // A refusal could be wrong, or name a path that the caller may not see.
   call.responder.set_mask(std::move(error));
   Route(call, CallerGroups(), gateway);
