@@ -7,6 +7,20 @@
 #include "core/base/concat.h"
 
 namespace jfs::ranger {
+namespace {
+
+// Finds a syntax error without an exception, which the master's release build lacks.
+struct ErrorFinder : nlohmann::detail::json_sax_acceptor<nlohmann::json> {
+  bool parse_error(size_t position, const std::string& /*token*/,
+                   const nlohmann::json::exception& /*error*/) {
+    bytes_read = position;
+    return false;
+  }
+
+  size_t bytes_read = 0;
+};
+
+}  // namespace
 
 absl::StatusOr<nlohmann::json> ParseDocument(std::string_view text) {
   // A policy has about 80. Each takes up to 200 bytes in memory.
@@ -14,18 +28,15 @@ absl::StatusOr<nlohmann::json> ParseDocument(std::string_view text) {
   const auto begins_value = [](char c) { return c == ',' || c == '[' || c == '{'; };
   if (std::ranges::count_if(text, begins_value) > kMaxValues)
     return absl::InvalidArgumentError(Concat("it has more than ", kMaxValues, " values"));
-  try {
-    if (auto document = nlohmann::json::parse(text); document.is_object()) return document;
-  } catch (const nlohmann::json::parse_error& error) {
-    // The library's own message quotes the last token, which may be huge.
-    const std::string_view before = text.substr(0, error.byte - 1);
-    return absl::InvalidArgumentError(Concat("it has invalid JSON in line ",
-                                             1 + std::ranges::count(before, '\n'), ", column ",
-                                             before.size() - before.rfind('\n')));
-  } catch (const nlohmann::json::out_of_range&) {
-    return absl::InvalidArgumentError("it has a number that is too large");
-  }
-  return absl::InvalidArgumentError("it is not a JSON object");
+  nlohmann::json document = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (document.is_object()) return document;
+  ErrorFinder finder;
+  if (nlohmann::json::sax_parse(text, &finder))
+    return absl::InvalidArgumentError("it is not a JSON object");
+  const std::string_view before = text.substr(0, finder.bytes_read - 1);
+  return absl::InvalidArgumentError(Concat("it has invalid JSON in line ",
+                                           1 + std::ranges::count(before, '\n'), ", column ",
+                                           before.size() - before.rfind('\n')));
 }
 
 bool JsonField::Expect(bool has_type, const char* type) const {
