@@ -10,13 +10,13 @@
 #include <condition_variable>
 #include <mutex>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
 #include "net/socket.h"
+#include "os/thread.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::net {
@@ -133,9 +133,14 @@ TrustedHosts::TrustedHosts(HostList list, Options options)
   if (hosts.masters != nullptr) (void)hosts.masters->complete();  // begins the look-ups
   if (hosts.local) shared_->own = ListOwnAddresses().value_or(std::vector<IpAddress>());
   shared_->complete = hosts.everybody || hosts.names.empty();
-  if (hosts.everybody || (!hosts.local && hosts.names.empty())) return;
-  shared_->working = true;
-  std::thread([shared = shared_] { shared->Work(); }).detach();
+  const std::lock_guard lock(shared_->mutex);
+  StartLookups();
+}
+
+void TrustedHosts::StartLookups() const {
+  const HostList& hosts = shared_->list;
+  if (shared_->working || hosts.everybody || (!hosts.local && hosts.names.empty())) return;
+  shared_->working = os::TryStartDetached([shared = shared_] { shared->Work(); });
 }
 
 TrustedHosts::~TrustedHosts() {
@@ -162,13 +167,19 @@ bool TrustedHosts::Contains(std::string_view text) const {
   if (has(shared_->own) || std::ranges::any_of(shared_->names, has, &Shared::Name::addresses)) {
     return true;
   }
+  StartLookups();
   if (!std::exchange(shared_->missed, true)) shared_->changed.notify_all();
   return false;
 }
 
 bool TrustedHosts::complete() const {
+  if (!shared_->complete) {
+    const std::lock_guard lock(shared_->mutex);
+    StartLookups();
+    return false;
+  }
   const auto& masters = shared_->list.masters;
-  return shared_->complete && (masters == nullptr || masters->complete());
+  return masters == nullptr || masters->complete();
 }
 
 }  // namespace jfs::net

@@ -49,6 +49,10 @@ class TrustedHosts {
 
  private:
   struct Shared;
+
+  // If no thread can be started, the next question tries again. REQUIRES: the mutex is held
+  void StartLookups() const;
+
   const std::shared_ptr<Shared> shared_;
 };
 

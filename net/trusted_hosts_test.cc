@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -12,6 +13,7 @@
 
 #include "core/base/concat.h"
 #include "os/testing/eventually.h"
+#include "os/testing/thread_shortage.h"
 
 namespace jfs::net {
 namespace {
@@ -48,6 +50,16 @@ TEST(TrustedHosts, LocalIsThisMachineOnly) {
 TEST(TrustedHosts, AsksTheSystem) {
   const TrustedHosts hosts(*ParseHostList("localhost"));
   EXPECT_TRUE(Eventually([&] { return hosts.Contains("127.0.0.1"); }));
+}
+
+TEST(TrustedHosts, WaitsForAThread) {
+  std::optional<ThreadShortage> shortage(std::in_place);
+  const TrustedHosts hosts(*ParseHostList("localhost"));
+  EXPECT_FALSE(hosts.complete());
+  EXPECT_FALSE(hosts.Contains("127.0.0.1"));
+  shortage.reset();
+  ASSERT_TRUE(Eventually([&] { return hosts.complete(); }));
+  EXPECT_TRUE(hosts.Contains("127.0.0.1"));
 }
 
 TEST(TrustedHosts, ANameMayAppearLateAndMove) {

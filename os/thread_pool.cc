@@ -6,12 +6,12 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
-#include <system_error>
 #include <thread>
 #include <utility>
 #include <vector>
 
 #include "core/base/check.h"
+#include "os/thread.h"
 
 namespace jfs::os {
 
@@ -57,12 +57,10 @@ class ThreadPool::State : public std::enable_shared_from_this<State> {
   // REQUIRES: mutex_ is held
   bool AddThread() {
     if (stopping_ || threads_.size() >= options_.max_threads) return false;
-    try {
-      threads_.emplace_back([self = shared_from_this()] { self->Work(); });
-    } catch (const std::system_error&) {
-      return false;  // the process is at its limit of threads
-    }
-    return true;
+    std::optional<std::thread> thread =
+        TryStartThread([self = shared_from_this()] { self->Work(); });
+    if (thread.has_value()) threads_.push_back(*std::move(thread));
+    return thread.has_value();
   }
 
   void Work() {

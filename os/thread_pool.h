@@ -12,7 +12,8 @@
 namespace jfs::os {
 
 // Runs tasks on background threads, which take them in FIFO order. One thread starts with the pool,
-// and the others when a task finds none idle. Thread-safe.
+// and the others when a task finds none idle. The first one must be available, so create a pool
+// before serving. Thread-safe.
 class ThreadPool {
  public:
   struct Options {

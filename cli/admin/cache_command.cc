@@ -22,6 +22,7 @@
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/client/tree_walk.h"
 #include "net/hdfs/transfer/block_reader.h"
+#include "os/thread.h"
 
 namespace jfs::cli {
 namespace {
@@ -141,7 +142,7 @@ class CacheRun {
     const auto change = [this](size_t job, size_t thread) {
       jobs_[job].status = Change(jobs_[job].block, &pools_[thread]);
     };
-    client::RunInParallel(jobs_.size(), pools_.size(), change, [this] { ShowProgress(); });
+    os::RunInParallel(jobs_.size(), pools_.size(), change, [this] { ShowProgress(); });
     for (const Job& job : std::exchange(jobs_, {})) {
       if (!job.status.ok()) NoteFailure(job.path, MessageOf(job.status));
     }

@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <chrono>
 #include <future>
+#include <optional>
+#include <thread>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/match.h"
@@ -16,6 +18,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/socket.h"
+#include "os/thread.h"
 
 namespace jfs::security {
 namespace {
@@ -88,12 +91,16 @@ absl::Status LdapConnection::Configure(const Options& options) {
 
 absl::Status LdapConnection::Await(std::string_view what, Duration timeout,
                                    absl::FunctionRef<int()> call) const {
-  std::future<int> code = std::async(std::launch::async, call);
+  std::packaged_task<int()> task(call);
+  std::future<int> code = task.get_future();
+  std::optional<std::thread> thread = os::TryStartThread(std::move(task));
+  if (!thread.has_value())
+    return absl::UnavailableError(Concat(what, ": no thread can be started"));
+  const absl::Cleanup join = [&thread] { thread->join(); };
   if (timeout == 0 ||
       code.wait_for(std::chrono::microseconds(timeout)) == std::future_status::ready)
     return Check(what, code.get());
   shutdown(socket_.get(), SHUT_RDWR);
-  code.wait();
   return absl::UnavailableError(Concat(what, ": no answer within ", timeout / kMillisecond, " ms"));
 }
 

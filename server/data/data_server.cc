@@ -9,6 +9,7 @@
 #include "core/base/status_macros.h"
 #include "net/socket.h"
 #include "os/system_names.h"
+#include "os/thread.h"
 #include "server/data/status_page.h"
 #include "server/data/stores.h"
 #include "spdlog/spdlog.h"
@@ -132,7 +133,7 @@ absl::Status DataServer::Open(const Config& config) {
 DataServer::~DataServer() {
   loop_->Cancel(timer_);
   if (parts_->node != nullptr) parts_->node->BeginStop();
-  if (drain_.joinable()) drain_.join();
+  if (drain_.has_value()) drain_->join();
   heartbeats_.reset();
   ipc_.reset();
   if (parts_->node == nullptr) return;
@@ -146,10 +147,10 @@ DataServer::~DataServer() {
 }
 
 void DataServer::Drain() {
-  if (drain_.joinable()) return loop_->Stop();
+  if (drain_.has_value()) return loop_->Stop();
   spdlog::info("shutting down once all replicas are safe");
   stopping_ = true;
-  drain_ = std::thread([this] {
+  drain_ = os::TryStartThread([this] {
     const Micros began = net::EventLoop::Now();
     const auto await_web = [&](Duration timeout) {
       while (web_.busy() && net::EventLoop::Now() < began + timeout &&
@@ -167,6 +168,9 @@ void DataServer::Drain() {
     (void)parts_->data->Stop(began + kDrainTimeout - net::EventLoop::Now());
     loop_->Stop();
   });
+  if (drain_.has_value()) return;
+  spdlog::warn("keep the disks of this server, and start it again: no thread can be started");
+  loop_->Stop();
 }
 
 void DataServer::OnHeartbeat(size_t master,

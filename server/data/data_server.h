@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -86,7 +87,7 @@ class DataServer : public daemon::Daemon {
   std::unique_ptr<IpcPort> ipc_;
   std::unique_ptr<Heartbeats> heartbeats_;
   net::EventLoop::TimerId timer_;
-  std::thread drain_;
+  std::optional<std::thread> drain_;
   std::atomic<bool> stopping_ = false;
   bool rejoins_ = false;  // the loop has stopped for DataNode::HasJoinedInVain
 };

@@ -1,12 +1,11 @@
 #include "server/data/thread_env.h"
 
-#include <system_error>
-#include <thread>
 #include <utility>
 
 #include "net/event_loop.h"
 #include "net/security/cipher.h"
 #include "net/thread_monitor.h"
+#include "os/thread.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
@@ -15,14 +14,7 @@ Micros ThreadEnv::Now() { return net::EventLoop::Now(); }
 
 std::unique_ptr<Monitor> ThreadEnv::NewMonitor() { return net::NewThreadMonitor(); }
 
-bool ThreadEnv::Spawn(std::function<void()> task) {
-  try {
-    std::thread(std::move(task)).detach();
-  } catch (const std::system_error&) {
-    return false;
-  }
-  return true;
-}
+bool ThreadEnv::Spawn(std::function<void()> task) { return os::TryStartDetached(std::move(task)); }
 
 std::string ThreadEnv::RandomId() { return security::MakeRandomBytes(16); }
 

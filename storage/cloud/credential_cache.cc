@@ -9,6 +9,7 @@
 
 #include "core/base/concat.h"
 #include "net/event_loop.h"
+#include "os/thread.h"
 
 namespace jfs::storage {
 namespace {
@@ -47,13 +48,15 @@ CredentialCache::~CredentialCache() {
     stop_ = true;
   }
   changed_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  if (thread_.has_value()) thread_->join();
 }
 
 absl::StatusOr<s3::Credentials> CredentialCache::Get(Duration timeout) {
   if (options_.is_fixed()) return options_.fixed;
   std::unique_lock lock(mutex_);
-  if (!thread_.joinable()) thread_ = std::thread([this] { Run(); });
+  if (!thread_.has_value()) thread_ = os::TryStartThread([this] { Run(); });
+  if (!thread_.has_value())
+    return absl::UnavailableError("no thread can be started to fetch the credentials");
   changed_.wait_for(lock, std::chrono::microseconds(timeout), [&] { return fetched_; });
   return current_;
 }

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 
@@ -65,7 +66,7 @@ class CredentialCache {
   std::string source_;
   bool fetched_ = false;
   bool rejected_ = false;
-  std::thread thread_;
+  std::optional<std::thread> thread_;
 };
 
 }  // namespace jfs::storage

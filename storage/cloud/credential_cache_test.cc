@@ -11,6 +11,7 @@
 #include "core/base/concat.h"
 #include "httplib.h"
 #include "os/testing/eventually.h"
+#include "os/testing/thread_shortage.h"
 
 namespace jfs::storage {
 namespace {
@@ -26,7 +27,8 @@ class CredentialCacheTest : public testing::Test {
           Concat(R"({"SecretAccessKey":"s","AccessKeyId":")", ++fetches_, R"(","Expiration":")",
                  absl::FormatTime(absl::Now() + absl::Seconds(seconds_.load())), "\"}");
     });
-    url_ = Concat("http://127.0.0.1:", agent_.bind_to_any_port("127.0.0.1"), "/");
+    port_ = agent_.bind_to_any_port("127.0.0.1");
+    url_ = Concat("http://127.0.0.1:", port_, "/");
     thread_ = std::thread([this] { agent_.listen_after_bind(); });
     while (!agent_.is_running()) std::this_thread::yield();
   }
@@ -43,6 +45,7 @@ class CredentialCacheTest : public testing::Test {
   std::atomic<bool> up_ = true;
   std::atomic<int> seconds_ = 3600, fetches_ = 0, problems_ = 0;
   httplib::Server agent_;
+  int port_ = 0;
   std::string url_;
   std::thread thread_;
   // The agent must not be asked via the proxy.
@@ -73,6 +76,15 @@ TEST_F(CredentialCacheTest, ARejectionCausesOneRefresh) {
   EXPECT_EQ(Key(), "1");
   EXPECT_TRUE(cache_.Rejected());
   EXPECT_TRUE(Eventually([&] { return Key() == "2"; }));
+}
+
+TEST_F(CredentialCacheTest, WaitsForAThread) {
+  ASSERT_TRUE(httplib::Client("127.0.0.1", port_).Get("/"));  // so the agent has its threads
+  {
+    const ThreadShortage shortage;
+    EXPECT_THAT(Key(), testing::HasSubstr("no thread"));
+  }
+  EXPECT_EQ(Key(), "2");
 }
 
 TEST_F(CredentialCacheTest, ASourceMayComeLate) {

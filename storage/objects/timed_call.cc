@@ -1,9 +1,9 @@
 #include "storage/objects/timed_call.h"
 
 #include <chrono>
-#include <system_error>
-#include <thread>
 #include <utility>
+
+#include "os/thread.h"
 
 namespace jfs::storage {
 
@@ -14,11 +14,8 @@ std::optional<absl::Status> TimedCall::Run(Duration timeout, std::function<absl:
   if (running_.valid() && !ends()) return std::nullopt;
   std::packaged_task<absl::Status()> task(std::move(call));
   running_ = task.get_future();
-  try {
-    std::thread(std::move(task)).detach();
-  } catch (const std::system_error&) {
+  if (!os::TryStartDetached(std::move(task)))
     return absl::UnavailableError("this server cannot start another thread");
-  }
   if (!ends()) return std::nullopt;
   return running_.get();
 }

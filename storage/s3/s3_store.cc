@@ -15,6 +15,7 @@
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
 #include "net/thread_monitor.h"
+#include "os/thread.h"
 #include "os/thread_pool.h"
 #include "os/unique_fd.h"
 #include "os/wall_clock.h"
@@ -50,11 +51,8 @@ class SystemEnv final : public s3::Env {
   std::unique_ptr<Monitor> NewMonitor() override { return net::NewThreadMonitor(); }
   void RunInBackground(std::function<void()> task) override { uploaders_.Run(std::move(task)); }
   void RunInParallel(size_t count, size_t threads, absl::FunctionRef<void(size_t)> task) override {
-    if (count == 0) return;
     // Not the threads of the uploads, because writers wait for those.
-    os::ThreadPool pool(
-        {.name = "s3-delete", .max_threads = std::min(count, threads), .drain = true});
-    for (size_t i = 0; i < count; ++i) pool.Run([task, i] { task(i); });
+    os::RunInParallel(count, threads, [task](size_t job, size_t) { task(job); }, [] {});
   }
 
   std::shared_ptr<const int> Duplicate(int fd) override {

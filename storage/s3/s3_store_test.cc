@@ -19,6 +19,7 @@
 #include "core/base/random.h"
 #include "net/event_loop.h"
 #include "os/testing/eventually.h"
+#include "os/testing/thread_shortage.h"
 #include "storage/s3/testing/fake_s3.h"
 
 namespace jfs::storage {
@@ -298,6 +299,14 @@ TEST_F(S3StoreTest, DeletesInBatches) {
   EXPECT_TRUE(service_.Objects().empty());
   EXPECT_THAT(store_->Delete({}), SizeIs(0));
   EXPECT_THAT(service_.Requests(), AllOf(SizeIs(9), Each("POST /bucket/?delete")));
+}
+
+TEST_F(S3StoreTest, DeletesWithoutAnotherThread) {
+  const std::vector<std::string> names = Fill(600);
+  ASSERT_EQ(Delete("absent"), absl::OkStatus());  // so the service has its threads
+  const ThreadShortage shortage;
+  EXPECT_THAT(store_->Delete(names), Each(absl::OkStatus()));
+  EXPECT_TRUE(service_.Objects().empty());
 }
 
 TEST_F(S3StoreTest, EachObjectOfABatchHasItsOwnStatus) {

@@ -17,6 +17,7 @@
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/client/tree_walk.h"
 #include "net/hdfs/rpc/block_access.h"
+#include "os/thread.h"
 
 namespace jfs::client {
 namespace {
@@ -277,7 +278,7 @@ class FsckRun {
           options_.check_block ? options_.check_block(block) : checkers[thread].Check(block);
       ++checked_;
     };
-    RunInParallel(jobs.size(), checkers.size(), check, [this] { ShowProgress(); });
+    os::RunInParallel(jobs.size(), checkers.size(), check, [this] { ShowProgress(); });
   }
 
   // The objects of a file that was deleted or rewritten during the check may be gone by right.

@@ -1,11 +1,6 @@
 #include "net/hdfs/client/tree_walk.h"
 
-#include <algorithm>
-#include <atomic>
-#include <chrono>
 #include <cstdint>
-#include <future>
-#include <vector>
 
 #include "core/base/concat.h"
 
@@ -26,21 +21,6 @@ bool WalkTree(FileSystem* fs, const std::string& path, const FileStatus& status,
     }
   }
   return true;
-}
-
-void RunInParallel(size_t jobs, size_t threads,
-                   absl::FunctionRef<void(size_t job, size_t thread)> work,
-                   absl::FunctionRef<void()> waiting) {
-  std::atomic<size_t> next = 0;
-  std::vector<std::future<void>> workers(std::min(threads, jobs));
-  for (size_t thread = 0; thread < workers.size(); ++thread) {
-    workers[thread] = std::async(std::launch::async, [&, thread] {
-      for (size_t job = next++; job < jobs; job = next++) work(job, thread);
-    });
-  }
-  for (const std::future<void>& worker : workers) {
-    while (worker.wait_for(std::chrono::milliseconds(200)) != std::future_status::ready) waiting();
-  }
 }
 
 }  // namespace jfs::client

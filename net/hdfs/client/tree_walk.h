@@ -4,8 +4,6 @@
 #include <functional>
 #include <string>
 
-#include "absl/functional/function_ref.h"
-
 #include "net/hdfs/client/file_system.h"
 
 // For commands that do something with each block below a path.
@@ -23,12 +21,6 @@ struct TreeVisitor {
 // visitor has ended the walk.
 bool WalkTree(FileSystem* fs, const std::string& path, const FileStatus& status,
               const TreeVisitor& visitor);
-
-// Calls `work` for each job below `jobs`, on at most `threads` threads, which are numbered from 0.
-// Meanwhile, the caller's thread calls `waiting` five times a second.
-void RunInParallel(size_t jobs, size_t threads,
-                   absl::FunctionRef<void(size_t job, size_t thread)> work,
-                   absl::FunctionRef<void()> waiting);
 
 inline bool IsBeingWritten(const LocatedBlocks& file, const LocatedBlock& block) {
   return !file.islastblockcomplete() && file.lastblock().b().blockid() == block.b().blockid();

@@ -400,8 +400,7 @@ void IpcServer::StepAuth(Client* client) {
         absl::UnavailableError("Too many clients are authenticating at this master. Try again."));
   }
   ++queue->steps;
-  if (!queue->threads.has_value()) queue->threads.emplace(loop_, queue->most_threads);
-  queue->threads->Run([this, queue, id = client->id, step = std::move(step)] {
+  queue->threads.Run([this, queue, id = client->id, step = std::move(step)] {
     return [this, queue, id, result = step()] {
       --queue->steps;
       const auto it = clients_.find(id);

@@ -247,12 +247,11 @@ class IpcServer : public IpcPorts {
   IpcStats stats_;
   std::string scratch_;
   struct AuthQueue {
-    const size_t most_threads;
-    std::optional<net::LookupThreads> threads = {};  // from the first authentication on
+    net::LookupThreads threads;
     size_t steps = 0;
   };
   // The check of a token waits for the namespace. Tickets must not wait behind it.
-  AuthQueue tickets_{1}, tokens_{4};
+  AuthQueue tickets_{net::LookupThreads(loop_, 1)}, tokens_{net::LookupThreads(loop_, 4)};
   // Tasks that were posted to the loop run only while this is true.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -9,7 +9,6 @@
 #include <chrono>
 #include <cstring>
 #include <memory>
-#include <system_error>
 #include <thread>
 #include <utility>
 #include <variant>
@@ -20,6 +19,7 @@
 #include "net/event_loop.h"
 #include "net/hdfs/transfer/answer.h"
 #include "net/hdfs/transfer/operation.h"
+#include "os/thread.h"
 #include "server/data/transfer/operations.h"
 #include "spdlog/spdlog.h"
 
@@ -87,10 +87,8 @@ uint32_t DataPort::connections() {
 }
 
 bool DataPort::StartThread() {
-  try {
-    std::thread([this] { Work(); }).detach();
-  } catch (const std::system_error& error) {
-    spdlog::warn(Concat("cannot start a thread for a client: ", error.what()));
+  if (!os::TryStartDetached([this] { Work(); })) {
+    spdlog::warn("cannot start a thread for a client: check the limits on tasks and memory");
     return false;
   }
   ++threads_;
