@@ -22,14 +22,15 @@ rpc::IpcError ErrorOf(const ServiceFacts& facts, const ns::Reply& reply) {
   return error;
 }
 
-rpc::IpcError StandbyError(Category category) {
-  return {.exception_class = rpc::kStandbyException,
-          .message =
-              Concat("Operation category ",
-                     category == Category::kWrite  ? "WRITE"
-                     : category == Category::kRead ? "READ"
-                                                   : "UNCHECKED",
-                     " is not supported in state standby. Visit https://s.apache.org/sbnn-error")};
+rpc::IpcError StandbyError(Category category, std::string_view reason) {
+  return {
+      .exception_class = rpc::kStandbyException,
+      .message = Concat("Operation category ",
+                        category == Category::kWrite  ? "WRITE"
+                        : category == Category::kRead ? "READ"
+                                                      : "UNCHECKED",
+                        " is not supported in state standby. Visit https://s.apache.org/sbnn-error",
+                        reason.empty() ? "" : " Reason: ", reason)};
 }
 
 rpc::IpcError NoCodingPolicyError(std::string_view policy) {

@@ -225,7 +225,8 @@ void GrantAccess(const ServiceFacts& facts, uint64_t block, bool writes,
 // REQUIRES: not kOk
 rpc::IpcError ErrorOf(const ns::Reply& reply);
 rpc::IpcError ErrorOf(const ServiceFacts& facts, const ns::Reply& reply);
-rpc::IpcError StandbyError(Category category);
+// `reason` follows Hadoop's text, unless it is empty.
+rpc::IpcError StandbyError(Category category, std::string_view reason = "");
 
 }  // namespace jfs::protocol
 

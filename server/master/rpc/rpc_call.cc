@@ -16,22 +16,19 @@ std::optional<int64_t> StateId(std::optional<ns::Position> position) {
 
 rpc::IpcError NodeError(const node::ClientReply& reply, protocol::Category category) {
   using Outcome = node::ClientReply::Outcome;
+  const std::string reason = reply.reply.arguments.empty() ? "" : reply.reply.arguments.front();
   switch (reply.outcome) {
     case Outcome::kReply:
     case Outcome::kUnknown:
       break;
-    case Outcome::kNotLeader: {
-      rpc::IpcError error = protocol::StandbyError(category);
-      if (!reply.reply.arguments.empty()) error.message += " Reason: " + reply.reply.arguments[0];
-      return error;
-    }
+    case Outcome::kNotLeader:
+      return protocol::StandbyError(category, reason);
     case Outcome::kNotReady:
       return rpc::RetriableError(
           "This master leads, but is not ready to serve yet. Try again. If this lasts, 'nameraft "
           "status' says why.");
     case Outcome::kBusy:
-      if (!reply.reply.arguments.empty())
-        return rpc::RetriableError(reply.reply.arguments.front() + " Try again later.");
+      if (!reason.empty()) return rpc::RetriableError(reason + " Try again later.");
       return rpc::RetriableError("This master has too many calls under way. Try again.");
     case Outcome::kDiskLow:
       return rpc::IoError(
@@ -43,7 +40,7 @@ rpc::IpcError NodeError(const node::ClientReply& reply, protocol::Category categ
       return rpc::RetriableError(
           Concat("Answers wait until the mirror has the latest changes, and it does not have them "
                  "yet. Try again.",
-                 reply.reply.arguments.empty() ? "" : " Reason: " + reply.reply.arguments[0]));
+                 reason.empty() ? "" : " Reason: ", reason));
   }
   CHECK(false) << "no error for outcome " << static_cast<int>(reply.outcome);
   return {};

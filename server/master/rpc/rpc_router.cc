@@ -100,9 +100,7 @@ void RpcRouter::RouteWithoutGroups(RpcCall& call, const std::string& gateway) {
   rpc::IpcError error = GroupsUnknownError(call.caller.user);
   if (!services_.namenode->serving()) {
     // Clients repeat a retriable call at the same master, but the leader may know the groups.
-    rpc::IpcError standby = protocol::StandbyError(protocol::Category::kRead);
-    standby.message += " Reason: " + error.message;
-    return call.responder.Refuse(std::move(standby));
+    return call.responder.Refuse(protocol::StandbyError(protocol::Category::kRead, error.message));
   }
   if (!NeedsNoGroups(call.ipc, authorizer_->policy()))
     return call.responder.Refuse(std::move(error));
