@@ -3,14 +3,12 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "os/posix.h"
 #include "server/daemon/exposure.h"
 #include "server/daemon/http_settings.h"
 #include "server/daemon/program.h"
 #include "server/master/admin/new_cluster.h"
 #include "server/master/config/config.h"
 #include "server/master/config/key_classes.h"
-#include "server/master/config/ldap_config.h"
 #include "server/master/config/namespace_names.h"
 #include "server/master/config/security_warnings.h"
 #include "server/master/master.h"
@@ -48,14 +46,7 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
                                                 std::string_view machine_name) {
   JFS_ASSIGN_OR_RETURN(Config config, Interpret(settings, machine_name));
   const daemon::ConfigReader reader(settings, kNamespaced.keys);
-  JFS_RETURN_IF_ERROR(CheckTlsFiles(reader, config.security));
-  JFS_RETURN_IF_ERROR(CheckLdapFiles(reader));
-  // Otherwise it would go unnoticed until this master leads.
-  if (const std::string& file = config.namenode.kms_ca_file;
-      !file.empty() && os::ReadSmallFile(file, 16 << 20).value_or("").find("CERTIFICATE-----") ==
-                           std::string::npos) {
-    return reader.Error("namespace.kms.ca-file", "is no readable PEM file with a certificate");
-  }
+  JFS_RETURN_IF_ERROR(CheckCredentialFiles(reader, config.security));
   const std::string host = config.own_client.host;
   if (config.security.kerberos.has_value()) {
     JFS_RETURN_IF_ERROR(PrepareKerberos(reader, host, &*config.security.kerberos));

@@ -8,7 +8,6 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/security/ldap_connection.h"
-#include "os/posix.h"
 
 namespace jfs::master {
 namespace {
@@ -89,16 +88,6 @@ absl::StatusOr<std::optional<security::LdapGroups::Options>> ReadLdapConfig(
   JFS_RETURN_IF_ERROR(reader.Time(LdapKey("read.timeout.ms"), &out.read_timeout));
   JFS_RETURN_IF_ERROR(reader.Time(LdapKey("directory.search.timeout"), &out.search_timeout));
   return out;
-}
-
-absl::Status CheckLdapFiles(const daemon::ConfigReader& reader) {
-  for (const std::string& key :
-       {LdapKey("bind.password.file"), std::string("namespace.ldap.ca-file")}) {
-    if (!reader.Has(LdapKey("url")) || reader.Text(key).empty()) continue;
-    if (const auto read = os::ReadSmallFile(reader.Text(key), 16 << 20); !read.ok())
-      return reader.Error(key, MessageOf(read.status()));
-  }
-  return absl::OkStatus();
 }
 
 }  // namespace jfs::master

@@ -14,9 +14,6 @@ namespace jfs::master {
 absl::StatusOr<std::optional<security::LdapGroups::Options>> ReadLdapConfig(
     const daemon::ConfigReader& reader);
 
-// Returns an error if a file that these keys name cannot be read.
-absl::Status CheckLdapFiles(const daemon::ConfigReader& reader);
-
 }  // namespace jfs::master
 
 #endif  // SERVER_MASTER_CONFIG_LDAP_CONFIG_H_

@@ -5,6 +5,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "os/posix.h"
 #include "os/system_names.h"
 #include "server/master/config/policy_config.h"
 
@@ -81,7 +82,16 @@ std::string FindOwnUser(const SecurityConfig& config) {
   return config.kerberos.has_value() ? config.kerberos->user : os::ProcessUser();
 }
 
-absl::Status CheckTlsFiles(const daemon::ConfigReader& reader, const SecurityConfig& config) {
+absl::Status CheckCredentialFiles(const daemon::ConfigReader& reader,
+                                  const SecurityConfig& config) {
+  for (const std::string_view key : {"hadoop.security.group.mapping.ldap.bind.password.file",
+                                     "namespace.ldap.ca-file", "namespace.kms.ca-file"}) {
+    if (reader.Text(key).empty()) continue;
+    const absl::StatusOr<std::string> text = os::ReadSmallFile(reader.Text(key), 16 << 20);
+    if (!text.ok()) return reader.Error(key, MessageOf(text.status()));
+    if (key.ends_with("ca-file") && !text->contains("CERTIFICATE-----"))
+      return reader.Error(key, "is no PEM file with a certificate");
+  }
   if (config.peer_tls == net::TlsMode::kOff) return absl::OkStatus();
   const absl::Status loaded = net::LoadTlsKeys(config.peer_tls_files).status();
   if (loaded.ok()) return loaded;

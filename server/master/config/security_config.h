@@ -48,8 +48,9 @@ absl::StatusOr<SecurityConfig> ReadSecurityConfig(const daemon::ConfigReader& re
 // is the user of their principal.
 std::string FindOwnUser(const SecurityConfig& config);
 
-// Checks that the files for TLS can be used.
-absl::Status CheckTlsFiles(const daemon::ConfigReader& reader, const SecurityConfig& config);
+// Checks the files with keys, certificates and passwords. Some are first used much later, for
+// example when this master leads.
+absl::Status CheckCredentialFiles(const daemon::ConfigReader& reader, const SecurityConfig& config);
 
 }  // namespace jfs::master
 
