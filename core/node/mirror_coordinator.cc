@@ -108,10 +108,9 @@ const mirror::Destination& MirrorConfig::destination() const {
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
   const ns::RecoveryRecord& recovery = state.recovery();
   const bool recovers = recovery.state != ns::RecoveryState::kNone;
-  if (config.load_limits.refuses_secured && (state.setting(ns::kSecuredSetting) != 0 ||
-                                             (recovers && SealedFence(recovery).slot.secured))) {
+  // Until the settings are loaded, only the fence tells.
+  if (config.load_limits.refuses_secured && recovers && SealedFence(recovery).slot.secured)
     return absl::FailedPreconditionError(mirror::kUnsecuredMaster);
-  }
   if (recovers || config.whole()) return absl::OkStatus();
   if (state.mirror().record.whole) {
     return absl::FailedPreconditionError(

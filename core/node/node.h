@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/identity.h"
@@ -40,8 +42,9 @@ struct Config {
   ns::SetLimits limits;                            // replicated while this master leads
   // What must be equal on all masters (settings_agreement.h), besides `mirror`.
   ns::Settings settings;
-  // The file names no group mapping, so this master must not serve a cluster that uses LDAP.
-  bool refuses_ldap = false;
+  // The safeguards (settings_agreement.h) whose keys the file does not name. This master refuses a
+  // cluster in which one of them is in force.
+  std::set<std::string_view> unnamed_safeguards;
   std::map<std::string, std::string> ports;  // names of namespaces, by the settings of their ports
   size_t directory_cache_size = ns::Namespace::kDefaultCacheSize;
   // The caller of the leader's own commands. The roots of the namespaces belong to this user and

@@ -72,7 +72,7 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   config.namespaces.clear();
   for (const NamespaceConfig& ns : from.namespaces) config.namespaces.push_back(ns.name);
   config.settings = from.cluster_settings;
-  config.refuses_ldap = from.refuses_ldap;
+  config.unnamed_safeguards = from.unnamed_safeguards;
   for (size_t i = 0; i < from.namespaces.size(); ++i)
     config.ports[PortSetting(from, i)] = from.namespaces[i].name;
   config.directory_cache_size = from.directory_cache_entries;

@@ -70,11 +70,9 @@ absl::Status Applier::CheckConfig(Output* out) {
 
 absl::Status Applier::CheckAgainstState() const {
   if (!caught_up()) return absl::OkStatus();
-  if (config_.refuses_ldap && namespace_->setting(kLdapSetting) != 0) {
-    return absl::FailedPreconditionError(
-        "the cluster takes its groups from LDAP, and the system's groups could widen access. "
-        "Configure LDAP, or set hadoop.security.group.mapping=ShellBasedUnixGroupsMapping to "
-        "accept that");
+  for (const auto& [name, refusal] : kSafeguards) {
+    if (config_.unnamed_safeguards.contains(name) && namespace_->setting(name) != 0)
+      return absl::FailedPreconditionError(refusal);
   }
   return CheckMirrorConfig(*namespace_, config_.mirror);
 }

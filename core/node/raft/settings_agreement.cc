@@ -67,7 +67,7 @@ ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
           std::ranges::max_element(values, {}, [](const auto& one) { return one.second; });
       next[name] =
           values.size() > 1 && present.contains(name) ? present.at(name) : commonest->first;
-    } else if ((name == ns::kSecuredSetting || name == kLdapSetting) && complete) {
+    } else if (std::ranges::contains(kSafeguards, name, &Safeguard::name) && complete) {
       // Masters of release 0.5.0 do not report LDAP.
       const bool agreed = values.begin()->second == voters.size();
       next[name] = agreed ? values.begin()->first : present.contains(name) ? present.at(name) : 0;

@@ -7,6 +7,7 @@
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
+#include "core/mirror/loader.h"
 #include "core/ns/api/request.h"
 
 namespace jfs::node {
@@ -17,6 +18,19 @@ inline constexpr char kPortSetting[] = "the namespace at ";
 // 1 if groups come from LDAP, or 0.
 inline constexpr char kLdapSetting[] = "hadoop.security.group.mapping";
 
+// A setting whose default gives wider access. It is 1 while it is in force, and its name is a key
+// of the masters' files. It ends only if all of them say so: leaving out the key is not enough.
+struct Safeguard {
+  const char* name;
+  const char* refusal;  // of a master whose file does not name the key
+};
+inline constexpr Safeguard kSafeguards[] = {
+    {ns::kSecuredSetting, mirror::kUnsecuredMaster},
+    {kLdapSetting,
+     "the cluster takes its groups from LDAP, and the system's groups could widen access. "
+     "Configure LDAP, or set hadoop.security.group.mapping=ShellBasedUnixGroupsMapping to accept "
+     "that"}};
+
 // Returns whether a higher value of this setting keeps data for longer.
 bool IsProtectiveDuration(const std::string& name);
 
@@ -24,7 +38,7 @@ bool IsProtectiveDuration(const std::string& name);
 // decides what holds:
 //
 //   - Of settings that protect data, the highest. It falls only when all voters have reported.
-//   - The namespace behind a port, and the use of Kerberos and LDAP, change only when all agree.
+//   - The namespace behind a port, and the safeguards, change only when all agree.
 //   - Other settings are only compared. Their values are hashes.
 //   - Inherited settings hold until the files have once been as safe. The masters of a recovery or
 //     a restore often have files that were written in a hurry.

@@ -12,6 +12,7 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
+#include "core/node/raft/settings_agreement.h"
 #include "net/socket.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/exposure.h"
@@ -452,7 +453,6 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_ASSIGN_OR_RETURN(out.audit, ReadAuditConfig(reader, out.meta_dir));
   JFS_RETURN_IF_ERROR(ReadStaticGroups(reader, &out));
   JFS_ASSIGN_OR_RETURN(out.ldap, ReadLdapConfig(reader));
-  out.refuses_ldap = reader.Text("hadoop.security.group.mapping").empty();
   JFS_ASSIGN_OR_RETURN(out.security,
                        ReadSecurityConfig(reader, hosts, out.backend != Backend::kOts));
   JFS_RETURN_IF_ERROR(
@@ -470,7 +470,11 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   out.shown = daemon::ShowSettings(settings, kNamespaced.keys);
   out.hadoop_settings = ListHadoopSettings(settings);
   out.mirror.secured = out.security.kerberos.has_value();
-  out.mirror.refuses_secured = !reader.Has("hadoop.security.authentication");
+  for (const node::Safeguard& safeguard : node::kSafeguards) {
+    if (!reader.Has(safeguard.name) || reader.Text(safeguard.name).empty())
+      out.unnamed_safeguards.insert(safeguard.name);
+  }
+  out.mirror.refuses_secured = out.unnamed_safeguards.contains(ns::kSecuredSetting);
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -113,8 +114,8 @@ struct Config {
   MirrorConfig mirror;
   AuditConfig audit;
   SecurityConfig security;
-  bool refuses_ldap = false;      // as in node::Config
-  ns::Settings cluster_settings;  // see node::Config::settings
+  std::set<std::string_view> unnamed_safeguards;  // as in node::Config
+  ns::Settings cluster_settings;                  // see node::Config::settings
 
   // Returns the address under which people know this master: its peer address, or the client
   // address if it has none.

@@ -155,11 +155,12 @@ void MistypeSettings(Installation* in) {
     if (!in_force()) Violate("procedure", "one master's file weakens a setting of the cluster");
   }
   if (in->setup.second_volume) SwapPorts(in, &master);
-  if (in->Slips(" and turn Kerberos or LDAP off")) {
-    in->cluster->AwaitRepaired();
-    (master.id().value % 2 == 0 ? wrong.refuses_ldap : wrong.mirror.load_limits.refuses_secured) =
-        true;
-    in->cluster->ExpectRefusal(master.id(), wrong);
+  if (in->Slips(" and turn Kerberos and LDAP off")) {
+    for (const char* const key : {ns::kSecuredSetting, node::kLdapSetting}) {
+      in->cluster->AwaitRepaired();
+      wrong.unnamed_safeguards = {key};
+      in->cluster->ExpectRefusal(master.id(), wrong);
+    }
   }
   in->cluster->SetSettings(right, ports);
   Restart(in);
