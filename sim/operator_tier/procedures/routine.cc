@@ -1,14 +1,27 @@
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/base/concat.h"
 #include "core/base/knobs.h"
+#include "core/blocks/ownership.h"
 #include "core/mirror/bucket/layout.h"
 #include "sim/operator_tier/procedures/procedures.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
+namespace {
+
+bool ShowsHold(const BlockStore& store) {
+  return std::ranges::any_of(store.objects(), [](const auto& object) {
+    const std::string_view name = object.first;
+    const auto marker = blocks::ParseClusterMarkerName(name.substr(name.rfind('/') + 1));
+    return marker.has_value() && marker->terms.hold_seconds != 0;
+  });
+}
+
+}  // namespace
 
 // Each request to a store costs money, so an idle cluster must pace them.
 void Wait(Installation* in) {
@@ -19,14 +32,17 @@ void Wait(Installation* in) {
   Sleep(time / 2);
   const uint64_t before = in->cluster->mirror_requests(), written = in->book.store().writes();
   const ns::Position position = in->cluster->state().position();
+  const bool held = ShowsHold(in->book.store());
   Sleep(time - time / 2);
   const uint64_t rate = (in->cluster->mirror_requests() - before) * 2 * kSecond / time;
   if (rate > most_per_second && time > Runbook::kRetention && in->kind != MirrorKind::kJournal)
     Violate("cost", Concat("an idle cluster sends its mirror ", rate, " requests a second"));
   const uint64_t writes = in->book.store().writes() - written;
-  // Markers, write probes and searches for orphans add up to about one every three seconds.
-  if (writes > 10 + time / (6 * kSecond) &&
-      in->cluster->state().position().packed < position.packed + 5 && !in->faults.Excuses(began))
+  // While a hold counts down, the cluster marker also changes every 16 seconds.
+  const uint64_t most_writes =
+      10 + time / 2 / (4 * kSecond) + (held ? time / 2 / (16 * kSecond) : 0);
+  if (writes > most_writes && in->cluster->state().position().packed < position.packed + 5 &&
+      !in->faults.Excuses(began))
     Violate("cost",
             Concat("an idle cluster writes ", writes, " objects in ", time / 2 / kSecond, " s"));
 }
