@@ -105,13 +105,13 @@ const mirror::Destination& MirrorConfig::destination() const {
   return bucket ? mirror::InBucket() : mirror::InTablestore();
 }
 
-absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
+bool LoadsSecured(const ns::Namespace& state) {
   const ns::RecoveryRecord& recovery = state.recovery();
-  const bool recovers = recovery.state != ns::RecoveryState::kNone;
-  // Until the settings are loaded, only the fence tells.
-  if (config.load_limits.refuses_secured && recovers && SealedFence(recovery).slot.secured)
-    return absl::FailedPreconditionError(mirror::kUnsecuredMaster);
-  if (recovers || config.whole()) return absl::OkStatus();
+  return recovery.state != ns::RecoveryState::kNone && SealedFence(recovery).slot.secured;
+}
+
+absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
+  if (state.recovery().state != ns::RecoveryState::kNone || config.whole()) return absl::OkStatus();
   if (state.mirror().record.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with namespace.backend.type=ots. Give this "

@@ -74,6 +74,10 @@ struct MirrorStatus {
 // key and the way out.
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config);
 
+// Returns whether the state comes from the mirror of a cluster with Kerberos. Its fence tells that
+// before the settings are loaded.
+bool LoadsSecured(const ns::Namespace& state);
+
 // What a leader does about the mirror: brings about the decision whether there is one, uploads,
 // recovers, claims. Everything that outlives the leader is replicated or in the mirror itself, so
 // this begins anew with each term.

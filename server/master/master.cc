@@ -179,7 +179,8 @@ void Master::CreateServices() {
   router_->HoldDuringElections([driver] { return driver->AwaitsLeader(); });
   namenode_->set_forwarder(&forwarder_.emplace(driver, driver, TrueRandom()));
   forwarded_calls_.emplace(driver, driver, &*router_,
-                           static_cast<uint32_t>(config_.namespaces.size()));
+                           static_cast<uint32_t>(config_.namespaces.size()),
+                           config_.security.kerberos.has_value());
   tokens_ = std::make_shared<TokenLookup>(loop_, driver);
   driver->set_hooks(
       {.before_replies = [this] { data_servers_->UpdateVolumes(); },

@@ -69,12 +69,14 @@ absl::Status Applier::CheckConfig(Output* out) {
 }
 
 absl::Status Applier::CheckAgainstState() const {
-  if (!caught_up()) return absl::OkStatus();
+  // Safeguards do not wait for the log: a master without a quorum would serve its state meanwhile.
   for (const auto& [name, refusal] : kSafeguards) {
-    if (config_.unnamed_safeguards.contains(name) && namespace_->setting(name) != 0)
+    if (!config_.unnamed_safeguards.contains(name)) continue;
+    if (namespace_->setting(name) != 0 ||
+        (name == ns::kSecuredSetting && LoadsSecured(*namespace_)))
       return absl::FailedPreconditionError(refusal);
   }
-  return CheckMirrorConfig(*namespace_, config_.mirror);
+  return caught_up() ? CheckMirrorConfig(*namespace_, config_.mirror) : absl::OkStatus();
 }
 
 // Only a warning, because the former name of a namespace still leads to its files.

@@ -62,8 +62,8 @@ class Applier {
   uint64_t commands_applied() const { return commands_applied_; }
 
  private:
-  // An old state may predate a decision about the mirror or the renaming of a namespace, so the
-  // checks wait until everything that was in the log at the start is applied.
+  // An old state may predate a decision about the mirror or the renaming of a namespace, so
+  // those checks wait until everything that was in the log at the start is applied.
   bool caught_up() const { return applied_.index >= log_end_at_start_; }
   absl::Status CheckAgainstState() const;
   void WarnOfFormerNames(Output* out);

@@ -4,6 +4,7 @@
 
 #include "gtest/gtest.h"
 
+#include "core/node/raft/settings_agreement.h"
 #include "core/node/testing/parts.h"
 #include "core/node/testing/recovered_disk.h"
 
@@ -43,6 +44,22 @@ TEST(ApplierTest, TheMembersOfAnEarlierClusterAreReplacedAtTheStart) {
   begin.hard_state.membership.cluster = ClusterId(10);
   ASSERT_TRUE(log.applier.Start(StateAt(5, 1), begin).ok());
   EXPECT_EQ(ReadAppliedRow(log.store)->value().membership.cluster, ClusterId(10));
+}
+
+// Without a quorum it would never catch up, and meanwhile hand out a backup of its state.
+TEST(ApplierTest, ASafeguardHoldsBeforeTheLogIsApplied) {
+  for (const Safeguard& safeguard : kSafeguards) {
+    AppliedLog log;
+    log.Run(ns::CreateNamespace{"test"});
+    log.Run(ns::SetSettings{{{std::string(safeguard.name), 1}}});
+    ASSERT_EQ(log.applier.state()->setting(safeguard.name), 1u);
+    log.config.unnamed_safeguards = {safeguard.name};
+    Applier restarted(log.config, &log.store);
+    raft::Recovered begin;
+    begin.entries.resize(log.entries.size() + 1);
+    ASSERT_TRUE(restarted.Start(restarted.Open()->value(), begin).ok());
+    EXPECT_EQ(restarted.CheckConfig(&log.out).message(), safeguard.refusal);
+  }
 }
 
 TEST(ApplierTest, ASnapshotKeepsLaterCommits) {

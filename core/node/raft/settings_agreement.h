@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/identity.h"
@@ -21,7 +22,7 @@ inline constexpr char kLdapSetting[] = "hadoop.security.group.mapping";
 // A setting whose default gives wider access. It is 1 while it is in force, and its name is a key
 // of the masters' files. It ends only if all of them say so: leaving out the key is not enough.
 struct Safeguard {
-  const char* name;
+  std::string_view name;
   const char* refusal;  // of a master whose file does not name the key
 };
 inline constexpr Safeguard kSafeguards[] = {

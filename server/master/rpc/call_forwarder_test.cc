@@ -63,7 +63,7 @@ class CallForwarderTest : public RpcTest, public rpc::ReplySink {
   FakeNode follower_node_;
   CallForwarder forwarder_{&follower_node_, &link_, 100};
   TestServices follower_{&follower_node_, &resolver_};
-  ForwardedCalls leader_{&node_, &link_, &services_.router, 2};
+  ForwardedCalls leader_{&node_, &link_, &services_.router, 2, /*requires_kerberos=*/false};
   std::vector<std::string> answers_;
 };
 
@@ -105,6 +105,26 @@ TEST_F(CallForwarderTest, TheLeaderAppliesItsOwnPolicy) {
   DeliverCall();
   DeliverAnswer();
   EXPECT_THAT(answers_, testing::ElementsAre("User: hive is not allowed to impersonate bob"));
+}
+
+TEST_F(CallForwarderTest, AFollowerWithoutKerberosDoesNotOpenTheLeader) {
+  ForwardedCalls secured(&node_, &link_, &services_.router, 2, /*requires_kerberos=*/true);
+  using Method = rpc::AuthContext::Method;
+  const auto by = [](Method method) {
+    return std::make_shared<rpc::AuthContext>(rpc::AuthContext::Facts{method, "bob"});
+  };
+  for (const auto& auth : {decltype(by({}))(), by(Method::kSimple)}) {
+    ASSERT_TRUE(Forwards(Retry(), auth));
+    secured.OnCall(NodeId(2), Forwarding(link_.sent.back()));
+    ASSERT_TRUE(node_.commands.empty());
+    DeliverAnswer();
+    EXPECT_THAT(answers_.back(), testing::HasSubstr("SIMPLE authentication is not enabled"));
+  }
+  ASSERT_TRUE(Forwards(Retry(), by(Method::kKerberos)));
+  secured.OnCall(NodeId(2), Forwarding(link_.sent.back()));
+  node_.Reply({.call = node_.commands.at(0).call, .reply = Done(5)});
+  DeliverAnswer();
+  EXPECT_EQ(answers_.back(), "done at 5");
 }
 
 TEST_F(CallForwarderTest, AnUnknownOutcomeIsNoError) {

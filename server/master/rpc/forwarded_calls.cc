@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "net/hdfs/rpc/auth_context.h"
+#include "net/hdfs/rpc/ipc_errors.h"
 #include "net/hdfs/rpc/ipc_message.h"
 
 namespace jfs::master {
@@ -32,6 +33,12 @@ void ForwardedCalls::OnCall(NodeId from, const Forwarding& message) {
   open_[handle] = {from, message.id()};
   const std::optional<uint32_t> listener = FindListener(call.namespaceid());
   if (!listener.has_value() || open_.size() > kMaxOpenForwardedCalls) return Abandon(handle);
+  std::shared_ptr<const rpc::AuthContext> auth = AuthOf(call);
+  // The follower's file may lack Kerberos.
+  if (requires_kerberos_ && (auth == nullptr || !auth->proved())) {
+    return ReplyError(handle, std::nullopt,
+                      rpc::AccessError("SIMPLE authentication is not enabled at the leader."));
+  }
   // As a first attempt, it is not forwarded again.
   rpc::IpcCall ipc{
       .identity = {.call_id = call.callid(), .retry_count = 0, .client_id = call.clientid()},
@@ -39,7 +46,7 @@ void ForwardedCalls::OnCall(NodeId from, const Forwarding& message) {
       .protocol_version = call.protocolversion(),
       .method = call.method(),
       .request = call.request()};
-  router_->Accept({handle, *listener, ipc, call.user(), call.address(), AuthOf(call)}, this);
+  router_->Accept({handle, *listener, ipc, call.user(), call.address(), std::move(auth)}, this);
 }
 
 std::optional<uint32_t> ForwardedCalls::FindListener(uint64_t ns) const {

@@ -15,8 +15,9 @@
 
 namespace jfs::master {
 
-// Takes the calls that followers forward (CallForwarder). It believes a follower who the client is;
-// the router authorizes and audits the call like any other. Lives on the loop's thread.
+// Takes the calls that followers forward (CallForwarder). It believes a follower who the client is,
+// and how it has proved that; the router authorizes and audits the call like any other. Lives on
+// the loop's thread.
 class ForwardedCalls final : private rpc::ReplySink {
  public:
   // A client has to fetch a larger answer from the leader itself.
@@ -24,8 +25,12 @@ class ForwardedCalls final : private rpc::ReplySink {
 
   // The pointers must outlive it. `listeners` is the number of client ports.
   ForwardedCalls(const NodeClient* node, ForwardingLink* link, RpcRouter* router,
-                 uint32_t listeners)
-      : node_(node), link_(link), router_(router), listeners_(listeners) {}
+                 uint32_t listeners, bool requires_kerberos)
+      : node_(node),
+        link_(link),
+        router_(router),
+        listeners_(listeners),
+        requires_kerberos_(requires_kerberos) {}
 
   // REQUIRES: message.has_call(), and `from` is a master of this cluster.
   void OnCall(NodeId from, const Forwarding& message);
@@ -50,6 +55,7 @@ class ForwardedCalls final : private rpc::ReplySink {
   ForwardingLink* const link_;
   RpcRouter* const router_;
   const uint32_t listeners_;
+  const bool requires_kerberos_;
   rpc::IpcHandle next_handle_ = 0;
   std::map<rpc::IpcHandle, Origin> open_;
 };
