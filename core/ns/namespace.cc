@@ -626,6 +626,13 @@ bool Namespace::AwaitsPolicies(NamespaceId ns, const Caller& caller) const {
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 
+absl::StatusOr<bool> Namespace::Remembers(const kv::View& view, const CallId& call) const {
+  if (!call.remembered()) return false;
+  JFS_ASSIGN_OR_RETURN(const std::optional<RetryRecord> known,
+                       impl_->state().retry_cache.Lookup(view, call));
+  return known.has_value();
+}
+
 absl::StatusOr<bool> Namespace::ExceedsRetryCacheShare(const kv::View& view, const Command& command,
                                                        uint64_t limit) const {
   RetryCache& cache = impl_->state().retry_cache;
@@ -633,9 +640,9 @@ absl::StatusOr<bool> Namespace::ExceedsRetryCacheShare(const kv::View& view, con
     return false;
   JFS_RETURN_IF_ERROR(cache.ChargeInherited(view));
   if (cache.BytesOf(command.caller.user) < limit) return false;
-  JFS_ASSIGN_OR_RETURN(const std::optional<RetryRecord> known, cache.Lookup(view, command.call));
-  if (!known.has_value()) cache.CountRefusal();
-  return !known.has_value();
+  JFS_ASSIGN_OR_RETURN(const bool known, Remembers(view, command.call));
+  if (!known) cache.CountRefusal();
+  return !known;
 }
 
 Namespace::RetryCacheStatus Namespace::retry_cache() const {

@@ -204,6 +204,8 @@ class Namespace {
     uint64_t refusals = 0;  // by ExceedsRetryCacheShare
   };
   RetryCacheStatus retry_cache() const;
+  // Returns whether the retry cache has the reply to a call. A status is a read error.
+  absl::StatusOr<bool> Remembers(const kv::View& view, const CallId& call) const;
   // Returns whether a command would add to the retry cache although its user has `limit` bytes
   // there. A retry adds nothing, and must get its reply before that is forgotten.
   absl::StatusOr<bool> ExceedsRetryCacheShare(const kv::View& view, const Command& command,

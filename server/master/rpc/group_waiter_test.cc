@@ -57,6 +57,8 @@ TEST_F(GroupWaiterTest, AFollowerWithoutTheGroupsSendsClientsOn) {
 
 class WithoutGroupsTest : public RpcTest {
  protected:
+  WithoutGroupsTest() { node_.first_namespace = 0; }  // clients then reach that of node_.world
+
   // Makes a call whose lookup of groups fails.
   void Send(std::string_view method, const google::protobuf::MessageLite& request) {
     client_ = Client("slow");
@@ -70,11 +72,12 @@ class WithoutGroupsTest : public RpcTest {
     resolver_.waiting.clear();
     return !std::exchange(results_, {}).empty();
   }
-  void Complete(const std::string& path, const std::string& holder) {
+  void Complete(const std::string& path, const std::string& holder, bool by_id = true) {
     ::hadoop::hdfs::CompleteRequestProto request;
     request.set_src(path);
     request.set_clientname(holder);
-    request.set_fileid(std::get<ns::FileStatus>(node_.world.Ask(ns::GetFileInfo{path}).value).id);
+    if (by_id)
+      request.set_fileid(std::get<ns::FileStatus>(node_.world.Ask(ns::GetFileInfo{path}).value).id);
     Send("complete", request);
   }
   void Answer(const ns::Reply& reply) {
@@ -89,14 +92,34 @@ TEST_F(WithoutGroupsTest, OnlyTheHolderOfALeaseIsServedAndLearnsNothingFromARefu
   node_.world.Run(ns::Create{
       .path = "/open", .client_name = "writer", .replication = 1, .block_size = 1 << 20});
   for (const auto& [path, holder] : {std::pair{"/closed", "writer"}, {"/open", "other"}}) {
-    Complete(path, holder);
-    ASSERT_TRUE(node_.commands.empty()) << path;
-    EXPECT_FALSE(IsServed());
+    for (const bool by_id : {true, false}) {
+      Complete(path, holder, by_id);
+      ASSERT_TRUE(node_.commands.empty()) << path;
+      EXPECT_FALSE(IsServed());
+    }
   }
   Complete("/open", "writer");
   Answer({.code = ns::Code::kLeaseFileClosed});
   EXPECT_FALSE(IsServed());
+  for (const bool by_id : {true, false}) {
+    Complete("/open", "writer", by_id);
+    Answer(Done(1));
+    EXPECT_TRUE(IsServed());
+  }
+}
+
+// The first attempt has ended the lease.
+TEST_F(WithoutGroupsTest, ACompleteWhoseReplyWasLostIsServedAgain) {
+  node_.world.Run(ns::Create{
+      .path = "/open", .client_name = "writer", .replication = 1, .block_size = 1 << 20});
   Complete("/open", "writer");
+  const ns::Command first = node_.commands.at(0).command;
+  ASSERT_EQ(node_.world.Run(first.operation, first.caller, first.call).code, ns::Code::kOk);
+  node_.Reply({.call = std::exchange(node_.commands, {}).at(0).call,
+               .outcome = node::ClientReply::Outcome::kUnknown});
+  ASSERT_TRUE(Until(client_.get(), [&] { return resolver_.waiting.size() == 1; }));
+  std::exchange(resolver_.waiting, {})[0]();
+  ASSERT_EQ(node_.commands.size(), 1u);
   Answer(Done(1));
   EXPECT_TRUE(IsServed());
 }

@@ -77,20 +77,29 @@ void BindLeasesToUser(const std::string& user, protocol::Plan* plan) {
   }
 }
 
-// Returns whether a writer's call names a file without holding its lease.
-bool NamesForeignFile(const ns::Namespace* state, const protocol::Plan& plan) {
+// Returns whether a writer's call names a file without holding its lease. A retry by the file's id
+// does not count: the first attempt may have ended the lease, and it only gets that reply again.
+bool NamesForeignFile(const NodeClient& node, const rpc::CallIdentity& call,
+                      const protocol::Plan& plan) {
   const auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
-  return mutation != nullptr &&
-         std::visit(
-             [state](const auto& operation) {
-               if constexpr (requires { operation.file_id, operation.client_name; }) {
-                 const auto lease =
-                     state != nullptr ? state->LeaseOf(operation.file_id) : std::nullopt;
-                 return !lease.has_value() || lease->holder != operation.client_name;
-               }
-               return false;
-             },
-             mutation->operation);
+  if (mutation == nullptr) return false;
+  const ns::Namespace* const state = node.state();
+  if (state == nullptr) return true;
+  return std::visit(
+      [&](const auto& operation) {
+        if constexpr (requires { operation.file_id, operation.client_name; }) {
+          const bool by_id = operation.file_id != 0;
+          if (by_id &&
+              state->Remembers(node.rows(), {call.client_id, call.call_id}).value_or(false))
+            return false;
+          const auto lease =
+              by_id ? state->LeaseOf(operation.file_id)
+                    : state->LeaseAt(node.rows(), plan.ns, operation.path).value_or(std::nullopt);
+          return !lease.has_value() || lease->holder != operation.client_name;
+        }
+        return false;
+      },
+      mutation->operation);
 }
 
 std::optional<rpc::IpcError> CheckFinalization(const blocks::BlockManager& manager,
@@ -188,7 +197,7 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan&& plan) {
 
   if (call.auth != nullptr && call.auth->proved()) BindLeasesToUser(call.caller.user, &plan);
   // Without the caller's groups no path can be checked, and `complete` would reveal closed files.
-  if (call.responder.masked() && NamesForeignFile(node_->state(), plan))
+  if (call.responder.masked() && NamesForeignFile(*node_, call.ipc.identity, plan))
     return call.responder.Refuse(GroupsUnknownError(call.caller.user));
   const ns::Position seen = FindSeen(call, plan);
   Responder& responder = call.responder;

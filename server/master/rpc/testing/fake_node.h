@@ -31,7 +31,9 @@ class FakeNode : public NodeClient {
   void Deliver(node::Input input) override {
     if (const auto* order = std::get_if<node::TransferLeadership>(&input)) successor = order->to;
   }
-  ns::NamespaceId NamespaceOf(uint32_t listener) const override { return listener + 10; }
+  ns::NamespaceId NamespaceOf(uint32_t listener) const override {
+    return listener + first_namespace;
+  }
   protocol::LocalState Local(ns::NamespaceId) const override {
     using Role = protocol::LocalState::Role;
     return {.role = leads ? Role::kLeader : Role::kFollower,
@@ -56,6 +58,7 @@ class FakeNode : public NodeClient {
 
   mutable ns::TestWorld world;
   bool leads = true, observes = true;
+  ns::NamespaceId first_namespace = 10;  // of listener 0
   std::optional<ns::Reply> recovering;
 
   std::vector<node::ClientCommand> commands;
