@@ -12,6 +12,7 @@
 #include <functional>
 #include <future>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -27,6 +28,7 @@
 #include "core/base/random.h"
 #include "os/posix.h"
 #include "os/testing/temporary_directory.h"
+#include "os/testing/thread_shortage.h"
 #include "storage/state/testing/state_model.h"
 
 // Tests the jobs of a node on a real directory.
@@ -571,6 +573,26 @@ TEST_F(JobRunnerTest, KilledAtEachNamedPoint) {
               absl::OkStatus());
     EXPECT_EQ(Found(leader_model, after), static_cast<uint64_t>(kNewBatches));
   }
+}
+
+TEST_F(JobRunnerTest, ASnapshotSurvivesAShortageOfThreads) {
+  Master leader(leader_path);
+  Master follower(Make("short of threads"));
+  leader.Write(leader_model, random, kNewBatches);
+  ASSERT_EQ(leader.Run<node::StateFlushed>(node::FlushState{.token = JobToken(1)}).status,
+            absl::OkStatus());
+  std::optional<ThreadShortage> shortage(std::in_place);
+  Transfer transfer = Transfer::Take(leader);
+  ASSERT_EQ(transfer.taken.status, absl::OkStatus());
+  const auto install = [&] {
+    EXPECT_EQ(transfer.Send(leader, follower), absl::OkStatus());
+    return follower.Run<node::StagedInstalled>(node::InstallStaged{.token = follower.Token()})
+        .status;
+  };
+  EXPECT_THAT(install().ToString(), testing::HasSubstr("no thread can be started"));
+  shortage.reset();
+  EXPECT_EQ(install(), absl::OkStatus());
+  EXPECT_EQ(Found(leader_model, follower), static_cast<uint64_t>(kNewBatches));
 }
 
 TEST_F(JobRunnerTest, PointerWithoutMeaningIsRefusedByName) {

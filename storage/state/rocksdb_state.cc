@@ -27,6 +27,7 @@
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
 #include "os/posix.h"
+#include "os/thread.h"
 #include "storage/state/failed_store.h"
 #include "storage/state/state_files.h"
 
@@ -94,6 +95,8 @@ rocksdb::Options ToRocksdb(const StateOptions& options, bool create) {
   out.env = options.env;
   out.create_if_missing = create;
   out.max_background_jobs = 2;
+  // Each checkpoint is opened, and RocksDB throws if it cannot start the threads for that.
+  out.max_file_opening_threads = 1;
   out.bytes_per_sync = 1 << 20;
   out.max_bgerror_resume_count = 0;
   out.level_compaction_dynamic_level_bytes = true;
@@ -209,7 +212,9 @@ absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOpti
   const rocksdb::Status status = rocksdb::DB::Open(rocksdb_options, path, &db);
   if (!status.ok()) return FromRocksdb(status, "open", path);
   state->db_ = std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr));
-  state->writer_ = std::thread(&RocksdbState::RunWriter, state.get());
+  state->writer_ = os::TryStartThread([self = state.get()] { self->RunWriter(); });
+  if (!state->writer_.has_value())
+    return absl::ResourceExhaustedError(absl::StrCat("no thread can be started to write ", path));
   return state;
 }
 
@@ -236,7 +241,7 @@ absl::StatusOr<raft::EntryId> RocksdbState::Verify(const StateOptions& options,
 }
 
 RocksdbState::~RocksdbState() {
-  if (!writer_.joinable()) return;
+  if (!writer_.has_value()) return;
   // Ignore an error: the next start replays what is missing, as after a crash.
   WriteOut().IgnoreError();
   StopWriter();
@@ -448,7 +453,7 @@ void RocksdbState::StopWriter() {
     stop_ = true;
   }
   changed_.notify_all();
-  writer_.join();
+  std::exchange(writer_, std::nullopt)->join();
 }
 
 absl::StatusOr<raft::EntryId> RocksdbState::Flush() {

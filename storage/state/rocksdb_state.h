@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -146,7 +147,7 @@ class RocksdbState : public kv::StateStore {
   uint64_t ingested_ = 0;                                  // buffers that have left sealed_
   absl::Status failed_;                                    // the writer's error ends all access
   bool stop_ = false;
-  std::thread writer_;  // none if the state is only read
+  std::optional<std::thread> writer_;  // none if the state is only read
 };
 
 // Converts an error, and adds `what` and `path` to its message.
