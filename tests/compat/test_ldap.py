@@ -116,6 +116,11 @@ def test_a_failure_is_never_a_shorter_list(check, cluster, directory, work):
     tls = {"url": directory.tls_url}
     restart(cluster, *directory.settings(tls))
     refused("an unknown certificate", "alice", f"{directory.tls_url}: the TLS handshake")
+    whole = directory.certificate.read_text()
+    for name, text in ("empty", ""), ("truncated", whole[:300]), ("damaged at its end", whole + whole[:300] + whole[-100:]):
+        (work / "ca.pem").write_text(text)
+        (work / "ca.cfg").write_text(f"{cluster.conf.read_text()}namespace.ldap.ca-file={work}/ca.pem\n")
+        check.prints(f"a CA file that is {name}", "no PEM file", run(cluster.bin / "namespaced", "--conf", work / "ca.cfg", "--check-config"))
     restart(cluster, *directory.settings(tls), f"namespace.ldap.ca-file={directory.certificate}")
     check.prints("a member of the group", "Permission denied", can_read(cluster, "alice"))
     check.succeeds("a superuser", can_read(cluster, "bob"))

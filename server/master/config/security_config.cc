@@ -5,6 +5,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/security/certificates.h"
 #include "os/posix.h"
 #include "os/system_names.h"
 #include "server/master/config/policy_config.h"
@@ -89,8 +90,8 @@ absl::Status CheckCredentialFiles(const daemon::ConfigReader& reader,
     if (reader.Text(key).empty()) continue;
     const absl::StatusOr<std::string> text = os::ReadSmallFile(reader.Text(key), 16 << 20);
     if (!text.ok()) return reader.Error(key, MessageOf(text.status()));
-    if (key.ends_with("ca-file") && !text->contains("CERTIFICATE-----"))
-      return reader.Error(key, "is no PEM file with a certificate");
+    if (key.ends_with("ca-file") && !security::HasIntactCertificates(*text))
+      return reader.Error(key, "is no PEM file with certificates, or one of them is damaged");
   }
   if (config.peer_tls == net::TlsMode::kOff) return absl::OkStatus();
   const absl::Status loaded = net::LoadTlsKeys(config.peer_tls_files).status();
