@@ -4,6 +4,9 @@
 
 #include <fcntl.h>
 #include <fuse3/fuse_lowlevel.h>
+#include <linux/fuse.h>
+#include <sys/uio.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -179,12 +182,34 @@ using Caller = FileTree::Caller;
 
 constexpr std::string_view kUserAttributes = "user.";
 
+// Before release 3.17, libfuse does not pass FUSE_CAP_PARALLEL_DIROPS on to the kernel. One slow
+// lookup would then hold up all others in its directory, so the flag is added to the reply.
+thread_local bool next_reply_needs_parallel_dirops = false;
+
+[[maybe_unused]] ssize_t WriteReply(int fd, iovec* parts, int count, void*) {
+  if (std::exchange(next_reply_needs_parallel_dirops, false) && count == 2)
+    static_cast<fuse_init_out*>(parts[1].iov_base)->flags |= FUSE_PARALLEL_DIROPS;
+  return writev(fd, parts, count);
+}
+
+bool InterceptReplies([[maybe_unused]] fuse_session* session) {
+#if FUSE_VERSION < FUSE_MAKE_VERSION(3, 17)
+  const fuse_custom_io io = {
+      .writev = WriteReply,
+      .read = [](int fd, void* to, size_t bytes, void*) { return read(fd, to, bytes); }};
+  return fuse_session_custom_io(session, &io, fuse_session_fd(session)) == 0;
+#else
+  return true;
+#endif
+}
+
 void Init(void*, fuse_conn_info* connection) {
   // With the writeback cache or asynchronous direct I/O, sequential writes arrive out of order.
   connection->want &= ~(FUSE_CAP_WRITEBACK_CACHE | FUSE_CAP_ASYNC_DIO | FUSE_CAP_READDIRPLUS_AUTO |
                         FUSE_CAP_SPLICE_READ);
   // The masters apply the umask, unless there is a default ACL.
   connection->want |= connection->capable & (FUSE_CAP_DONT_MASK | FUSE_CAP_PARALLEL_DIROPS);
+  next_reply_needs_parallel_dirops = (connection->want & FUSE_CAP_PARALLEL_DIROPS) != 0;
   connection->max_background = 64;
   connection->time_gran = 1'000'000;
 }
@@ -530,7 +555,8 @@ absl::StatusOr<std::unique_ptr<FuseServer>> FuseServer::Mount(const cli::MountOp
   server->session_ = fuse_session_new(&arguments, &operations, sizeof operations, server.get());
   fuse_opt_free_args(&arguments);
   if (server->session_ == nullptr || fuse_set_signal_handlers(server->session_) != 0 ||
-      fuse_session_mount(server->session_, options.directory.c_str()) != 0) {
+      fuse_session_mount(server->session_, options.directory.c_str()) != 0 ||
+      !InterceptReplies(server->session_)) {
     return absl::FailedPreconditionError(Concat(
         "cannot mount on ", options.directory,
         ". That needs read and write access to /dev/fuse. Without root, it also needs fusermount3, "

@@ -13,6 +13,7 @@ import random
 import signal
 import subprocess
 import time
+from pathlib import Path
 
 import pytest
 
@@ -373,6 +374,9 @@ def test_faults(check, cluster, mount):
             time.sleep(1)
             waiting.send_signal(signal.SIGINT)
             check.that("Ctrl-C", b"KeyboardInterrupt" in waiting.communicate(timeout=30)[1])
+        with spawn("stat", one / "a") as first, spawn("stat", one / "b") as second:
+            wait_for("two lookups in one directory at once", lambda: all(
+                Path(f"/proc/{stat.pid}/wchan").read_text().startswith("request_wait_answer") for stat in (first, second)), 30)
 
     servers = [cluster.files.daemon(f"data-{number}", []).pid for number in (1, 2, 3)]
     fd = os.open(impatient / "broken", WRITE)
