@@ -67,10 +67,14 @@ ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
           std::ranges::max_element(values, {}, [](const auto& one) { return one.second; });
       next[name] =
           values.size() > 1 && present.contains(name) ? present.at(name) : commonest->first;
-    } else if (std::ranges::contains(kSafeguards, name, &Safeguard::name) && complete) {
-      // Masters of release 0.5.0 do not report LDAP.
-      const bool agreed = values.begin()->second == voters.size();
-      next[name] = agreed ? values.begin()->first : present.contains(name) ? present.at(name) : 0;
+    } else if (std::ranges::contains(kSafeguards, name, &Safeguard::name)) {
+      // The masters that it stops are a minority. Those of release 0.5.0 do not report LDAP.
+      const auto voting = [&](uint64_t value) {
+        return values.contains(value) ? values.at(value) : 0;
+      };
+      const bool stays =
+          present.contains(name) && present.at(name) != 0 && voting(0) < voters.size();
+      if (const bool on = stays || voting(1) > voters.size() / 2; on || complete) next[name] = on;
     }
   }
   const bool inherited =

@@ -39,7 +39,8 @@ bool IsProtectiveDuration(const std::string& name);
 // decides what holds:
 //
 //   - Of settings that protect data, the highest. It falls only when all voters have reported.
-//   - The namespace behind a port, and the safeguards, change only when all agree.
+//   - The namespace behind a port changes only when all agree.
+//   - A safeguard begins when a majority reports it, and ends only when all agree.
 //   - Other settings are only compared. Their values are hashes.
 //   - Inherited settings hold until the files have once been as safe. The masters of a recovery or
 //     a restore often have files that were written in a hurry.

@@ -60,11 +60,22 @@ TEST_F(SettingsAgreementTest, AWrongFileLeavesInheritedPortsAlone) {
   EXPECT_EQ(agreement_.Decide(inherited, {NodeId(1)}, /*author=*/2, now_), inherited);
 }
 
-TEST_F(SettingsAgreementTest, KerberosAndLdapCanBeTurnedOnOneMasterAtATime) {
+TEST_F(SettingsAgreementTest, ASafeguardBeginsWithAMajorityAndEndsWithAll) {
   for (const std::string name : {ns::kSecuredSetting, kLdapSetting}) {
-    EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 0}).at(name), 0u);
-    EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 1}).at(name), 1u);
+    EXPECT_EQ(Decide(name, {{name, 0}}, {1, 0, 0}).at(name), 0u);
+    EXPECT_EQ(Decide(name, {{name, 0}}, {1, 1, 0}).at(name), 1u);
     EXPECT_EQ(Decide(name, {{name, 1}}, {0, 0, 1}).at(name), 1u);
+    EXPECT_EQ(Decide(name, {{name, 1}}, {0, 0, 0}).at(name), 0u);
+  }
+}
+
+TEST_F(SettingsAgreementTest, AVoterThatIsDownDelaysOnlyTheEndOfASafeguard) {
+  const std::vector voters = {NodeId(1), NodeId(2), NodeId(3)};
+  for (const uint64_t value : {0, 1}) {
+    for (const NodeId up : {NodeId(1), NodeId(2)})
+      agreement_.Hear(up, {{ns::kSecuredSetting, value}}, now_);
+    const ns::Settings present = {{ns::kSecuredSetting, 1 - value}};
+    EXPECT_EQ(agreement_.Decide(present, voters, /*author=*/1, now_).at(ns::kSecuredSetting), 1u);
   }
 }
 
