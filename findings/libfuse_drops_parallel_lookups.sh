@@ -54,13 +54,13 @@ PROGRAM
 gcc -I root/usr/include/fuse3 slow.c "$(find root -name libfuse3.a)" -o slow
 mkdir mount
 ./slow -f mount >> served &
-for _ in {1..100}; do mountpoint -q mount && break || sleep 0.1; done
+for _ in {1..100}; do mountpoint -q mount || sleep 0.1; done
 
 most_at_once() {
   local path lookups=()
   : > served
   for path in "$@"; do
-    test -e "mount/$path" &
+    stat "mount/$path" 2> /dev/null &
     lookups+=($!)
   done
   wait "${lookups[@]}" || true
