@@ -7,6 +7,7 @@ import contextlib
 import os
 import signal
 import subprocess
+from pathlib import Path
 
 import pytest
 from harness import SUPERUSER, free_port, java, run, spawn, wait_for
@@ -119,7 +120,7 @@ def test_a_failure_is_never_a_shorter_list(check, cluster, directory, work):
     whole = directory.certificate.read_text()
     for name, text in ("empty", ""), ("truncated", whole[:300]), ("damaged at its end", whole + whole[:300] + whole[-100:]):
         (work / "ca.pem").write_text(text)
-        (work / "ca.cfg").write_text(f"{cluster.conf.read_text()}namespace.ldap.ca-file={work}/ca.pem\n")
+        (work / "ca.cfg").write_text(f"{Path(cluster.conf).read_text()}namespace.ldap.ca-file={work}/ca.pem\n")
         check.prints(f"a CA file that is {name}", "no PEM file", run(cluster.bin / "namespaced", "--conf", work / "ca.cfg", "--check-config"))
     restart(cluster, *directory.settings(tls), f"namespace.ldap.ca-file={directory.certificate}")
     check.prints("a member of the group", "Permission denied", can_read(cluster, "alice"))
