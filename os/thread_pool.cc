@@ -59,7 +59,7 @@ class ThreadPool::State : public std::enable_shared_from_this<State> {
     if (stopping_ || threads_.size() >= options_.max_threads) return false;
     std::optional<std::thread> thread =
         TryStartThread([self = shared_from_this()] { self->Work(); });
-    if (thread.has_value()) threads_.push_back(*std::move(thread));
+    if (thread.has_value()) threads_.push_back(std::move(*thread));
     return thread.has_value();
   }
 
